@@ -4,10 +4,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,6 +33,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import io.kadmos.Kadmos;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.http.events.EventFeed;
+import io.kadmos.process.FreePorts;
 import io.kadmos.service.limits.Admission;
 
 /** A single-node cluster in this process, with free ports and in-memory storage, and an HTTP client for it. */
@@ -73,7 +72,7 @@ public final class RunningGateway implements AutoCloseable {
     private static synchronized RunningGateway begin(ApplicationContextInitializer<?> beans, String... settings) {
         Map<String, String> arguments = new LinkedHashMap<>();
         Stream.concat(Stream.of("--server.port=0", "--management.server.port=0",
-                "--kadmos.peer.port=" + freeUdpPort(), "--kadmos.peer.bind-host=127.0.0.1",
+                "--kadmos.peer.port=" + FreePorts.draw(), "--kadmos.peer.bind-host=127.0.0.1",
                 "--kadmos.storage.engine=memory", "--kadmos.node.name=alone", "--kadmos.node.stop-delay=0s"),
                 Stream.of(settings))
                 .forEach(each -> arguments.put(each.substring(0, each.indexOf('=')), each));
@@ -220,14 +219,6 @@ public final class RunningGateway implements AutoCloseable {
             return socket.getInputStream().read(buffer);
         } catch (SocketTimeoutException e) {
             return -1;
-        }
-    }
-
-    private static int freeUdpPort() {
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (SocketException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.SocketException;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.Arrays;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.id.Endpoint;
+import io.kadmos.process.FreePorts;
 
 final class UdpTransportIT {
 
@@ -43,7 +43,7 @@ final class UdpTransportIT {
 
     @Test
     void deliversOnTheThreadOfTheLoopAndKnowsTheSender() throws Exception {
-        int port = freePort();
+        int port = FreePorts.draw();
         try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
             transport.onReceive((from, datagram) -> seen
                     .add(Thread.currentThread().getName() + " " + from + " " + datagram.length));
@@ -63,7 +63,7 @@ final class UdpTransportIT {
     /** Peers may be configured to send larger datagrams than this node does. */
     @Test
     void receivesTheLargestDatagramThatAnyPeerCanSend() throws Exception {
-        int port = freePort();
+        int port = FreePorts.draw();
         byte[] largest = new byte[ChannelSettings.MAX_DATAGRAM_BYTES];
         try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port);
                 DatagramSocket peer = new DatagramSocket(0, LOOPBACK)) {
@@ -75,7 +75,7 @@ final class UdpTransportIT {
 
     @Test
     void alternatesBetweenUnfragmentedAndOrdinaryDatagrams() throws Exception {
-        int port = freePort();
+        int port = FreePorts.draw();
         Endpoint here = Endpoint.of(LOOPBACK.getAddress(), port);
         try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
             transport.onReceive((_, datagram) -> seen.add(datagram.length + " bytes"));
@@ -94,7 +94,7 @@ final class UdpTransportIT {
     @EnabledOnOs(OS.LINUX)
     void batchesKeepTheBoundariesAndTheOrderOfDatagrams(String bound, String host) throws Exception {
         InetAddress address = InetAddress.ofLiteral(host);
-        Endpoint here = Endpoint.of(address.getAddress(), freePort());
+        Endpoint here = Endpoint.of(address.getAddress(), FreePorts.draw());
         List<Integer> sizes = List.of(1_400, 1_400, 1_400, 1_300, 1_300, 8_800, 1_400, 1_400, 50);
         try (UdpTransport transport = UdpTransport.bind(loop, InetAddress.ofLiteral(bound), here.port());
                 DatagramSocket sink = new DatagramSocket(0, address);
@@ -151,7 +151,7 @@ final class UdpTransportIT {
     /** Covers IPv6-only machines, and clusters that also contain dual-stack machines. */
     @Test
     void speaksIpv6AndIpv4OnOneSocket() throws Exception {
-        int port = freePort();
+        int port = FreePorts.draw();
         InetAddress wildcard = InetAddress.ofLiteral("::");
         try (UdpTransport transport = UdpTransport.bind(loop, wildcard, port)) {
             transport.onReceive((from, datagram) -> seen.add(from + " " + datagram.length));
@@ -165,7 +165,7 @@ final class UdpTransportIT {
 
     @Test
     void continuesAfterAReceiverThrew() throws Exception {
-        int port = freePort();
+        int port = FreePorts.draw();
         try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
             transport.onReceive((from, datagram) -> {
                 throw new IllegalStateException("on purpose " + datagram.length);
@@ -180,7 +180,7 @@ final class UdpTransportIT {
 
     @Test
     void refusesAPortThatIsTaken() throws Exception {
-        int port = freePort();
+        int port = FreePorts.draw();
         try (UdpTransport _ = UdpTransport.bind(loop, LOOPBACK, port)) {
             assertThatThrownBy(() -> UdpTransport.bind(loop, LOOPBACK, port))
                     .isInstanceOf(PortUnavailableException.class).hasMessageContaining("UDP 127.0.0.1 port " + port)
@@ -192,11 +192,5 @@ final class UdpTransportIT {
         String next = seen.poll(20, TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return next;
-    }
-
-    private static int freePort() throws SocketException {
-        try (DatagramSocket socket = new DatagramSocket(0, LOOPBACK)) {
-            return socket.getLocalPort();
-        }
     }
 }
