@@ -1,5 +1,6 @@
 package io.kadmos.access;
 
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -73,14 +74,20 @@ public final class AuditLog implements AutoCloseable {
         String line = JsonMapper.shared().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(members);
         try {
             if (space.tryAcquire(line.length())) {
-                thread.execute(() -> {
-                    space.release(line.length());
-                    output.accept(line);
-                });
+                thread.execute(() -> write(line));
             } else {
                 dropped.increment();
             }
         } catch (RejectedExecutionException _) { // after the shutdown
+            dropped.increment();
+        }
+    }
+
+    private void write(String line) {
+        space.release(line.length());
+        try {
+            output.accept(line);
+        } catch (UncheckedIOException _) { // the node's log has the same output, so only the metric can report this
             dropped.increment();
         }
     }

@@ -31,7 +31,7 @@ public record AccessMeters(MeterRegistry registry) {
     /** Registers the counters of a log, which the caller keeps alive. */
     public void audit(AuditLog log) {
         FunctionCounter.builder("kadmos.audit.dropped", log, each -> (double) each.dropped())
-                .description("Audit lines that were lost because the output was too slow").register(registry);
+                .description("Audit lines that were lost because the output failed or was slow").register(registry);
         FunctionCounter.builder("kadmos.audit.suppressed", log, each -> (double) each.suppressed())
                 .description("Rejected requests without a valid token that exceeded their share of the audit log")
                 .register(registry);

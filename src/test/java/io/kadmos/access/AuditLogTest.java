@@ -2,6 +2,8 @@ package io.kadmos.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,6 +27,17 @@ final class AuditLogTest {
         unblocked.complete(true);
         log.close();
         assertThat(log.dropped()).isBetween(500L, 700L).isEqualTo(1_000 - written.sum());
+    }
+
+    @Test
+    void countsLinesThatItsOutputFailsToWrite() {
+        AuditLog log = new AuditLog(AuditLog.Level.WRITES, "node", _ -> {
+            throw new UncheckedIOException(new IOException("No space left on device"));
+        });
+        log.record(null, "192.0.2.1", new LinkedHashMap<>());
+        log.close();
+
+        assertThat(log.dropped()).isOne();
     }
 
     @Test

@@ -82,7 +82,7 @@ class AccessConfiguration {
     AuditLog auditLog(KadmosSettings settings, NodeIdentity identity, AccessMeters meters) {
         AuditLog.Level level = settings.audit().level();
         AuditLog log = new AuditLog(level, identity.nodeName(),
-                level == AuditLog.Level.OFF ? _ -> {} : AuditOutput.logger()::info);
+                level == AuditLog.Level.OFF ? _ -> {} : AuditOutput.open());
         meters.audit(log);
         return log;
     }
