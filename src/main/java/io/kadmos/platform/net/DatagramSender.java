@@ -24,6 +24,8 @@ final class DatagramSender {
     /** Linux's limits for one batch. */
     private static final int MAX_BATCH_BYTES = 65_507;
     private static final int MAX_BATCH_DATAGRAMS = 64;
+    /** Fewer failures in a row may be due to a brief lack of memory. */
+    private static final int MAX_FAILED_BATCHES = 8;
 
     private final DatagramChannel socket;
     private final ByteBuffer outgoing = ByteBuffer.allocateDirect(MAX_BATCH_BYTES);
@@ -32,6 +34,7 @@ final class DatagramSender {
     private boolean forbidsFragments;
     private Segmentation segmentation = _ -> {};
     private int batchLimit = 1;
+    private int failedBatches;
 
     /** See {@link UdpOffload#segment}. */
     @FunctionalInterface
@@ -95,14 +98,18 @@ final class DatagramSender {
         }
     }
 
-    /** If a single datagram succeeds where its batch has failed, the device does not support batches. */
+    /** If single datagrams keep succeeding where their batches have failed, the device does not support batches. */
     private int sendBatch(int count) throws IOException {
         try {
-            return send(count);
+            int sent = send(count);
+            failedBatches = 0;
+            return sent;
         } catch (IOException e) {
             int sent = send(fill(1));
-            LOG.info("sending datagrams one by one, because segmentation offload failed: {}", e.getMessage());
-            batchLimit = 1;
+            if (++failedBatches == MAX_FAILED_BATCHES) {
+                LOG.info("sending datagrams one by one, because segmentation offload failed: {}", e.getMessage());
+                batchLimit = 1;
+            }
             return sent;
         }
     }

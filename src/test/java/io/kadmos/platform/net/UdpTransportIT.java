@@ -114,8 +114,9 @@ final class UdpTransportIT {
         }
     }
 
-    @Test
-    void sendsOneByOneIfBatchesFail() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"3, true", "20, false"})
+    void sendsOneByOneIfBatchesFail(int count, boolean triesBatchesAgain) throws Exception {
         try (DatagramChannel socket = DatagramChannel.open(); DatagramSocket peer = new DatagramSocket(0, LOOPBACK)) {
             DatagramSender sender = new DatagramSender(socket);
             sender.use(bytes -> {
@@ -124,15 +125,16 @@ final class UdpTransportIT {
                 }
             });
             Endpoint to = Endpoint.of(LOOPBACK.getAddress(), peer.getLocalPort());
-            IntStream.range(0, 3)
+            IntStream.range(0, count)
                     .forEach(i -> sender.add(new DatagramSender.Departure(to, new byte[]{(byte) i}, true)));
             assertThat(sender.flush()).isTrue();
             peer.setSoTimeout(60_000);
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < count; i++) {
                 DatagramPacket packet = new DatagramPacket(new byte[2], 2);
                 peer.receive(packet);
                 assertThat(packet.getData()).containsExactly(i, 0);
             }
+            assertThat(sender.add(new DatagramSender.Departure(to, new byte[1], true))).isEqualTo(triesBatchesAgain);
         }
     }
 
