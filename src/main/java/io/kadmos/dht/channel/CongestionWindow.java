@@ -3,7 +3,7 @@ package io.kadmos.dht.channel;
 /**
  * Limits how many parts of large messages are in flight to one peer: NewReno as used by QUIC (RFC 9002 §7), counted in
  * parts. The window doubles every round trip until the first loss. After that, it grows by one part per round trip and
- * is halved on loss (protocol.md W16).
+ * is reduced on loss (protocol.md W16).
  */
 final class CongestionWindow {
 
@@ -14,6 +14,8 @@ final class CongestionWindow {
 
     /** A larger window grows by one part per round trip for each multiple of this size, after RFC 3649. */
     private static final int LARGE_PARTS = 128;
+    /** The share of the window that remains after a loss, as in CUBIC (RFC 9438 §4.6). */
+    private static final double KEPT_ON_LOSS = 0.7;
 
     private int parts = FIRST_PARTS;
     private int slowStartEnd = Integer.MAX_VALUE;
@@ -34,8 +36,8 @@ final class CongestionWindow {
     }
 
     /** Called on loss, once for all parts that were in flight together. */
-    void halve() {
-        parts = Math.max(parts / 2, LEAST_PARTS);
+    void reduce() {
+        parts = Math.max((int) (parts * KEPT_ON_LOSS), LEAST_PARTS);
         slowStartEnd = parts;
         arrived = 0;
     }

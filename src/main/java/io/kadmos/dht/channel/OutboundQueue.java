@@ -36,6 +36,8 @@ final class OutboundQueue {
     private final Deque<Queued> waiting = new ArrayDeque<>();
     private Contact to;
     private int bytes;
+    /** When to send a loss probe. Only one is sent until the window opens again. */
+    private long lossProbeNanos = Long.MAX_VALUE;
 
     /** A message that is not cut into parts yet, because the size of the path may change until its turn. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -98,9 +100,7 @@ final class OutboundQueue {
      */
     long advance(long nowNanos) {
         dropEnded();
-        if (active.isEmpty()) {
-            path.idle(nowNanos);
-        }
+        path.age(nowNanos);
         while (active.size() < MAX_ACTIVE && !waiting.isEmpty()) {
             Queued large = waiting.remove();
             if (large.sending().state() == Sending.State.UNDER_WAY) {
@@ -121,6 +121,7 @@ final class OutboundQueue {
             probe(size.check(nowNanos, checkNanos));
         }
         sendParts(nowNanos);
+        dueNanos = Math.min(dueNanos, probeForLoss(nowNanos));
         return active.isEmpty() || !size.isRaised() ? dueNanos : Math.min(dueNanos, nowNanos + checkNanos);
     }
 
@@ -175,17 +176,37 @@ final class OutboundQueue {
      * beyond the window. Otherwise delivered but unacknowledged parts would fill the window until they time out.
      */
     private boolean takeTurn(OutboundMessage large, long nowNanos) {
-        int part = large.next();
-        if (part == OutboundMessage.NONE
+        if (large.next() == OutboundMessage.NONE
                 || !(large.isAwaited() || (!yields(large) && path.hasCapacity(partsUnderWay())))) {
             return false;
         }
-        do {
-            int sent = part;
-            outboxes.append(to, large.frameBytes(sent), out -> large.send(sent, out, nowNanos));
-            part = large.next();
-        } while (part != OutboundMessage.NONE && large.isAwaited());
+        sendTurn(large, nowNanos);
+        lossProbeNanos = nowNanos + path.lossProbeNanos();
         return true;
+    }
+
+    private void sendTurn(OutboundMessage large, long nowNanos) {
+        do {
+            int part = large.next();
+            outboxes.append(to, large.frameBytes(part), out -> large.send(part, out, nowNanos));
+        } while (large.next() != OutboundMessage.NONE && large.isAwaited());
+    }
+
+    /**
+     * Sends one turn beyond the window if the peer is silent. One ACK often covers the whole window, so its loss would
+     * otherwise cost a timeout. Returns the uptime at which a probe is due.
+     */
+    private long probeForLoss(long nowNanos) {
+        for (OutboundMessage large : active) {
+            if (large.next() != OutboundMessage.NONE && !yields(large)) {
+                if (nowNanos >= lossProbeNanos) {
+                    lossProbeNanos = Long.MAX_VALUE;
+                    sendTurn(large, nowNanos);
+                }
+                return lossProbeNanos;
+            }
+        }
+        return Long.MAX_VALUE;
     }
 
     /** Chunks that took turns would all arrive at once, and the network and the disk would then idle alternately. */

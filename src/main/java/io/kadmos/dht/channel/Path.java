@@ -11,10 +11,11 @@ final class Path {
     /** The slowest round trip decays over about this many parts. */
     private static final int MEMORY_PARTS = 256;
 
-    /** As many Ethernet datagrams as fit into a socket queue of Linux's default size, with room for small messages. */
-    private static final int MAX_QUEUED_PARTS = 128;
+    /** Enough to keep the peer busy. Small messages wait behind these parts. */
+    private static final int MAX_QUEUED_PARTS = 32;
     /** In addition, the path itself holds one part for this much of its round trip, which is about 1 Gbit/s. */
     private static final long NANOS_PER_PART = 10_000;
+    private static final long MIN_PROBE_NANOS = Duration.ofMillis(1).toNanos();
     private static final long FASTEST_KEPT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final RoundTripEstimator roundTrip = new RoundTripEstimator();
@@ -24,12 +25,13 @@ final class Path {
     /** The shortest round trip since it was last forgotten, or 0. */
     private long fastestNanos;
     private long forgottenAtNanos;
+    private boolean isFastestOld;
     /** The number of the next transmission. */
     private long next;
     /** The greatest number that was acknowledged. */
     private long newest = -1;
-    /** All transmissions that were in flight when the window was last halved have lower numbers. */
-    private long beyondHalving;
+    /** All transmissions that were in flight when the window was last reduced have lower numbers. */
+    private long beyondReduction;
     private boolean full;
     private boolean hasLost;
 
@@ -38,14 +40,11 @@ final class Path {
         window = new CongestionWindow();
     }
 
-    /**
-     * Forgets an old shortest round trip, because the route may have changed. Nothing may be in flight, or the new one
-     * would include the queue that it is meant to limit.
-     */
-    void idle(long nowNanos) {
+    /** Lets the shortest round trip expire, because the route may have changed. */
+    void age(long nowNanos) {
         if (nowNanos - forgottenAtNanos > FASTEST_KEPT_NANOS) {
             forgottenAtNanos = nowNanos;
-            fastestNanos = 0;
+            isFastestOld = true;
         }
     }
 
@@ -58,6 +57,14 @@ final class Path {
 
     /** Whether the window allows another part, given the number in flight. */
     boolean hasCapacity(int underWay) {
+        if (isFastestOld) {
+            // The path must empty first, or the next sample would include the queue that it is meant to limit.
+            if (underWay > 0) {
+                return false;
+            }
+            isFastestOld = false;
+            fastestNanos = 0;
+        }
         full = underWay >= window.parts();
         return !full && underWay < MAX_QUEUED_PARTS + fastestNanos / NANOS_PER_PART;
     }
@@ -73,7 +80,7 @@ final class Path {
      */
     void arrive(long number) {
         newest = Math.max(newest, number);
-        if (full && number >= beyondHalving) {
+        if (full && number >= beyondReduction) {
             window.grow();
         }
     }
@@ -83,6 +90,11 @@ final class Path {
         roundTrip.sample(roundTripNanos);
         fastestNanos = fastestNanos == 0 ? roundTripNanos : Math.min(roundTripNanos, fastestNanos);
         slowestNanos = Math.max(roundTripNanos, slowestNanos - slowestNanos / MEMORY_PARTS);
+    }
+
+    /** How long a full window waits for an ACK before further parts provoke one (RFC 8985 §7). */
+    long lossProbeNanos() {
+        return Math.max(MIN_PROBE_NANOS, 2 * roundTrip.smoothedNanos());
     }
 
     /** How long a transmission may stay unacknowledged while no later transmission has arrived. */
@@ -99,18 +111,18 @@ final class Path {
     }
 
     /**
-     * Records a lost transmission. The window is halved once for all transmissions that were in flight together (RFC
+     * Records a lost transmission. The window is reduced once for all transmissions that were in flight together (RFC
      * 9002 §7.3.2). If the loss was detected by the timeout, the timeout doubles.
      */
     void lose(long number, long timeoutNanos) {
         hasLost = true;
-        if (number >= beyondHalving) {
+        if (number >= beyondReduction) {
             if (number > newest) {
                 window.halveBriefly();
             } else {
-                window.halve();
+                window.reduce();
             }
-            beyondHalving = next;
+            beyondReduction = next;
         }
         if (number > newest) {
             roundTrip.backOff(timeoutNanos);

@@ -97,6 +97,19 @@ class CongestionTest {
     }
 
     @Test
+    void theLossOfAWholeFlightCostsNoTimeout() {
+        FakeNetwork stage = new FakeNetwork(1).latency(STEP, Duration.ZERO);
+        Station receiver = new Station(stage, 1);
+        Sending sending = new Station(stage, 2).channel().send(receiver.contact(), new byte[LARGE]);
+        stage.run(STEP.multipliedBy(10));
+        stage.lossRate(1).run(STEP);
+        stage.lossRate(0);
+        runUntil(stage, () -> sending.state() == Sending.State.DELIVERED);
+
+        assertThat(stage.uptime().toNanos()).isLessThan(RoundTripEstimator.FLOOR_NANOS);
+    }
+
+    @Test
     void beginsWithAFullWindowWhereItSentBefore() {
         FakeNetwork stage = new FakeNetwork(1).latency(LATENCY, Duration.ZERO);
         Station receiver = new Station(stage, 1);

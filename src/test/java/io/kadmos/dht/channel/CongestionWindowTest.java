@@ -19,18 +19,18 @@ class CongestionWindowTest {
     @Test
     void growsByOnePartInARoundTripAfterALoss() {
         roundTrip();
-        window.halve();
-        assertThat(window.parts()).isEqualTo(10);
+        window.reduce();
+        assertThat(window.parts()).isEqualTo(14);
         roundTrip();
-        assertThat(window.parts()).isEqualTo(11);
+        assertThat(window.parts()).isEqualTo(15);
         roundTrip();
-        assertThat(window.parts()).isEqualTo(12);
+        assertThat(window.parts()).isEqualTo(16);
     }
 
     @Test
     void neverShrinksToZero() {
         for (int loss = 0; loss < 10; loss++) {
-            window.halve();
+            window.reduce();
         }
         assertThat(window.parts()).isEqualTo(CongestionWindow.LEAST_PARTS);
     }

@@ -53,18 +53,19 @@ class PathTest {
         long overtaken = path.send();
         path.arrive(path.send());
         path.lose(overtaken, TIMEOUT_NANOS);
-        roundTrip(20);
-        assertThat(path.hasCapacity(21)).isFalse();
+        roundTrip(28);
+        assertThat(path.hasCapacity(29)).isFalse();
     }
 
     @Test
     void allowsMorePartsOnceTheRouteHasBecomeLonger() {
-        path.sample(10_000_000);
         widen(500);
         path.sample(100_000);
         path.sample(10_000_000);
         assertThat(path.hasCapacity(200)).isFalse();
-        path.idle(Duration.ofSeconds(11).toNanos());
+        path.age(Duration.ofSeconds(11).toNanos());
+        assertThat(path.hasCapacity(1)).isFalse();
+        assertThat(path.hasCapacity(0)).isTrue();
         path.sample(10_000_000);
         assertThat(path.hasCapacity(200)).isTrue();
     }
@@ -77,6 +78,7 @@ class PathTest {
     }
 
     private void widen(int parts) {
+        path.sample(10_000_000);
         while (!path.hasCapacity(parts - 1)) {
             path.hasCapacity(parts);
             path.arrive(path.send());
