@@ -57,7 +57,6 @@ public final class Rebalancing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancing.class);
 
-    private static final int MAX_RUNNING = 2;
     /**
      * Checks for undecided slots per tick, since those serve nothing. An early check of all slots has the same delay.
      */
@@ -69,6 +68,7 @@ public final class Rebalancing {
     private final OwnView own;
     private final PeerViews peers;
     private final long proposer;
+    private final BatchPacing pacing = new BatchPacing();
     private final Map<Slot, PendingReconfiguration> pendingReconfigurations = new HashMap<>();
     /** Never iterated. */
     private final Set<Slot> busy = new HashSet<>();
@@ -182,6 +182,7 @@ public final class Rebalancing {
             }
         }
         waiting.clear();
+        pacing.remaining(pendingReconfigurations.size());
         due.keySet().stream()
                 .sorted(Comparator.comparing((SlotReconfiguration change) -> !isEndangered(change, conditions))
                         .thenComparing(change -> !isNearest(change)))
@@ -273,16 +274,17 @@ public final class Rebalancing {
      */
     private void next() {
         for (Batch batch : List.copyOf(waiting)) {
-            if (!mayRun(batch)) {
-                return;
-            }
-            if (!isAgreed(batch)) {
+            if (!mayRun(batch) || !isAgreed(batch)) {
                 continue;
             }
             waiting.remove(batch);
             List<Slot> free = batch.change().slots().stream().filter(slot -> !busy.contains(slot)).toList();
-            if (!free.isEmpty()) {
-                run(batch.of(free));
+            int count = Math.min(free.size(), pacing.slots(batch.reason()));
+            if (count < free.size()) {
+                waiting.addFirst(batch.of(free.subList(count, free.size())));
+            }
+            if (count > 0) {
+                run(batch.of(free.subList(0, count)));
             }
         }
     }
@@ -295,8 +297,8 @@ public final class Rebalancing {
     /** A batch of undecided slots needs only a decision, so it does not wait for another batch's state transfer. */
     private boolean mayRun(Batch batch) {
         return switch (batch) {
-            case Batch.Due _ -> running.size() + activating < MAX_RUNNING;
-            case Batch.Undecided _ -> running.size() < MAX_RUNNING;
+            case Batch.Due _ -> running.size() + activating < pacing.batches(batch.reason());
+            case Batch.Undecided _ -> running.size() < BatchPacing.MAX_BATCHES;
         };
     }
 
@@ -319,8 +321,12 @@ public final class Rebalancing {
 
     private void awaitActivation(List<SlotTransition> decided) {
         activating++;
+        Duration began = context.loop().uptime();
         new ActivationWait(context, decided, () -> {
             activating--;
+            if (!decided.isEmpty()) {
+                pacing.paused(context.loop().uptime().minus(began));
+            }
             context.loop().execute(this::next);
             if (running.isEmpty() && activating == 0 && waiting.stream().noneMatch(this::isAgreed)
                     && !decided.isEmpty()) {

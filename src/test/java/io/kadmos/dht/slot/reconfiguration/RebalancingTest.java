@@ -103,17 +103,29 @@ class RebalancingTest {
     }
 
     @Test
-    void aThirdBatchBeginsAsSoonAsTheNextMembersOfAnotherAreActive() {
+    void theBatchesOfALargeMoveGrowWhileTheirMembersBecomeActiveQuickly() {
         toRenew.addAll(cluster.place(THREE_BATCHES, cluster.present));
         untilProposed();
-        assertThat(batches()).hasSize(2);
+        assertThat(batchSizes()).containsExactly(16);
+
         cluster.pass(MOMENT.multipliedBy(3)); // its slots are listed first
-        assertThat(batches()).hasSize(3);
+        assertThat(batchSizes()).startsWith(16, 32);
     }
 
     @Test
-    void aThirdBatchWaitsFiveSecondsForNextMembersThatDoNotBecomeActive() {
+    void aLargeMoveWithSlowMembersKeepsToOneSmallBatch() {
         toRenew.addAll(cluster.place(THREE_BATCHES, cluster.present));
+        cluster.refuse(AnnounceTransitions.class);
+        untilProposed();
+        cluster.pass(ofSeconds(6));
+
+        assertThat(batchSizes()).containsExactly(16, 16);
+    }
+
+    @Test
+    void theThirdBatchOfADrainWaitsFiveSecondsForNextMembersThatDoNotBecomeActive() {
+        cluster.place(THREE_BATCHES, cluster.present);
+        cluster.village.enter(cluster.third, NodeState.DRAINING);
         cluster.refuse(AnnounceTransitions.class);
         untilProposed();
         cluster.pass(ofSeconds(4));
@@ -129,7 +141,8 @@ class RebalancingTest {
         untilProposed();
         toRenew.clear();
         cluster.pass(ofSeconds(6));
-        assertThat(batches()).hasSize(2);
+
+        assertThat(batches()).hasSize(1);
     }
 
     @Test
@@ -174,6 +187,10 @@ class RebalancingTest {
 
     private List<PrepareReconfiguration> batches() {
         return cluster.asked(cluster.self, PrepareReconfiguration.class);
+    }
+
+    private List<Integer> batchSizes() {
+        return batches().stream().map(batch -> batch.slots().size()).toList();
     }
 
     private List<ReconfigurationReason> reasons() {
