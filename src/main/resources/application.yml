@@ -33,6 +33,7 @@ kadmos:
     high-watermark: 85%
     reclaim-after: 5m
     cache-reserve: 15%
+    value-files: auto
   policies:
     file:
   audit:

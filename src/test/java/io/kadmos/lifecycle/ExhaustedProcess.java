@@ -64,7 +64,8 @@ final class ExhaustedProcess {
             }
         };
         VertxEventLoop loop = VertxEventLoop.start(_ -> {});
-        RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(false, 1, QUEUE_BYTES, CACHE_BYTES), loop,
+        RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(false, 1, QUEUE_BYTES, CACHE_BYTES, true),
+                loop,
                 listener);
         loop.execute(() -> disk.write(List.of(new Edit(new byte[1], new byte[1])), () -> {}));
     }

@@ -2,6 +2,7 @@ package io.kadmos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.platform.rocksdb.TestVolume;
 
@@ -33,13 +37,15 @@ final class DiskSpaceIT {
     /** Far below the default of {@code reclaim-after}. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String DEADLINE = "--kadmos.http.request-deadline=20s";
+    private static final String VALUE_FILES = "--kadmos.storage.value-files=";
 
     @TempDir
     private Path directory;
 
-    @Test
-    void garbageGivesWayToWritesAndAVolumeOfLiveDataIsReported() throws Exception {
-        ProcessNode node = loneNode();
+    @ParameterizedTest
+    @ValueSource(strings = {"auto", "off"})
+    void garbageGivesWayToWritesAndAVolumeOfLiveDataIsReported(String valueFiles) throws Exception {
+        ProcessNode node = loneNode(valueFiles);
         try (TestVolume _ = volume(node, 256); AutoCloseable _ = node::kill) {
             node.start();
             node.awaitReady();
@@ -62,9 +68,11 @@ final class DiskSpaceIT {
         }
     }
 
-    @Test
-    void aSmallReplicaKeepsItsReserveAndOutlastsAnotherProgram() throws Exception {
-        ProcessCluster cluster = new ProcessCluster(directory, List.of("first", "second", "small"), DEADLINE);
+    @ParameterizedTest
+    @ValueSource(strings = {"auto", "off"})
+    void aSmallReplicaKeepsItsReserveAndOutlastsAnotherProgram(String valueFiles) throws Exception {
+        ProcessCluster cluster = new ProcessCluster(directory, List.of("first", "second", "small"), DEADLINE,
+                VALUE_FILES + valueFiles);
         ProcessNode first = cluster.addInitialMemberIn("first", "a");
         cluster.addInitialMemberIn("second", "a");
         ProcessNode small = cluster.addInitialMemberIn("small", "b");
@@ -86,7 +94,7 @@ final class DiskSpaceIT {
             small.start();
             small.await("storage-full");
             delete(small, IntStream.range(0, stored).filter(key -> key % 4 != 0));
-            await("the space is freed", () -> volume.freeBytes() > 50 * MIB && blobBytes(small) < stored * 200_000L);
+            await("the space is freed", () -> volume.freeBytes() > 50 * MIB && valueBytes(small) < stored * 200_000L);
             small.drain();
             small.awaitDrained();
             assertStored(first, IntStream.range(0, stored).filter(key -> key % 4 == 0), 500_000);
@@ -98,7 +106,7 @@ final class DiskSpaceIT {
         Assumptions.assumeTrue(Files.exists(Path.of("/usr/share/i18n/locales/de_DE")), "needs the package locales");
         assertThat(new ProcessBuilder("localedef", "-i", "de_DE", "-f", "UTF-8",
                 directory.resolve("de_DE.UTF-8").toString()).start().waitFor()).isZero();
-        ProcessNode node = loneNode();
+        ProcessNode node = loneNode("off");
         node.environment().putAll(Map.of("LOCPATH", directory.toString(), "LC_ALL", "de_DE.UTF-8"));
         try (AutoCloseable _ = node::kill) {
             node.start();
@@ -108,14 +116,14 @@ final class DiskSpaceIT {
             }
             delete(node, IntStream.range(0, 220).map(key -> 2 * key));
 
-            await("the space is freed", () -> blobBytes(node) < 1.25 * 220 * 900_000);
+            await("the space is freed", () -> valueBytes(node) < 1.25 * 220 * 900_000);
             assertStored(node, IntStream.range(0, 220).map(key -> 2 * key + 1), 900_000);
         }
     }
 
-    private ProcessNode loneNode() {
+    private ProcessNode loneNode(String valueFiles) {
         return new ProcessNode(directory.resolve("alone"), FreePorts.draw(),
-                List.of("--kadmos.peer.bind-host=127.0.0.1", DEADLINE));
+                List.of("--kadmos.peer.bind-host=127.0.0.1", DEADLINE, VALUE_FILES + valueFiles));
     }
 
     private static TestVolume volume(ProcessNode node, int mebibytes) throws IOException {
@@ -166,11 +174,10 @@ final class DiskSpaceIT {
         return command.waitFor() + " " + output;
     }
 
-    private static long blobBytes(ProcessNode node) throws IOException {
-        try (Stream<Path> files = Files.list(node.data().resolve("db"))) {
-            return files.filter(file -> file.toString().endsWith(".blob")).mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
+    private static long valueBytes(ProcessNode node) {
+        return Stream.of("db", "db/values").map(name -> node.data().resolve(name).toFile().listFiles())
+                .filter(Objects::nonNull).flatMap(Stream::of)
+                .filter(file -> file.getName().matches(".*\\.blob|\\p{XDigit}{16}")).mapToLong(File::length).sum();
     }
 
     private static void await(String what, Callable<Boolean> holds) throws Exception {

@@ -100,7 +100,7 @@ final class ReleasedDataIT {
         unzip(release.resolve("data.zip"), node.data());
         Path identity = node.data().resolve("identity");
         String released = Files.readString(identity);
-        String value = "v".repeat(100_000);
+        String value = "v".repeat(300_000);
         try (AutoCloseable _ = node::kill) {
             node.start();
             node.awaitReady();
@@ -116,11 +116,21 @@ final class ReleasedDataIT {
             assertThat(node.put("after", value)).isEqualTo(201);
             assertThat(identity).content().contains("\nformat=2\n");
             node.kill();
+            assertThat(node.data().resolve("db/values")).doesNotExist();
+
+            node.start(List.of("-Dkadmos.storage.value-files=on"));
+            node.awaitOutput("value-files is now on permanently");
+            node.awaitReady();
+            assertThat(node.put("in-file", value)).isEqualTo(201);
+            assertThat(identity).content().contains("\nformat=3\n");
+            assertThat(node.data().resolve("db/values")).isNotEmptyDirectory();
+            node.kill();
 
             node.start();
             node.awaitReady();
             assertThat(node.cluster("").at("/features/0/on").asBoolean()).isTrue();
-            assertThat(List.of(node.get("before").body(), node.get("after").body())).containsOnly(value);
+            assertThat(List.of(node.get("before").body(), node.get("after").body(), node.get("in-file").body()))
+                    .containsOnly(value);
         }
     }
 

@@ -32,9 +32,10 @@ public class RocksDiskBenchmark {
     public void open() throws IOException {
         directory = Files.createTempDirectory("kadmos-benchmark");
         loop = VertxEventLoop.start(_ -> {});
-        disk = RocksDisk.open(directory, new RocksDisk.Settings(true, 1, QUEUE_BYTES, CACHE_BYTES), loop, failure -> {
-            throw failure;
-        });
+        disk = RocksDisk.open(directory, new RocksDisk.Settings(true, 1, QUEUE_BYTES, CACHE_BYTES, true), loop,
+                failure -> {
+                    throw failure;
+                });
     }
 
     @TearDown

@@ -70,7 +70,8 @@ public record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<St
             RocksLibrary.load(settings.node().dataDir());
             RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(settings.storage().sync(),
                     settings.storage().highWatermark().fraction(), shares.diskQueueBytes(),
-                    shares.blockCacheBytes()), loop, listener);
+                    shares.blockCacheBytes(), settings.storage().valueFiles() != KadmosSettings.Storage.ValueFiles.OFF),
+                    loop, listener);
             directory.confirm();
             Supplier<String> ownSecret = () -> {
                 checkOwnSecret(settings.node().dataDir(),

@@ -244,6 +244,9 @@ class NodeConfiguration {
     private static NodeProfile profile(KadmosSettings settings) {
         boolean optsIn = settings.limits().explicitValueBytes().orElse(0) > Body.MAX_VALUE_BYTES;
         NodeProfile profile = optsIn ? NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES) : NodeProfile.DEFAULT;
+        if (settings.storage().valueFiles() == KadmosSettings.Storage.ValueFiles.ON) {
+            profile = profile.requesting(Feature.VALUE_FILES);
+        }
         return switch (settings.replication().placement()) {
             case AUTO -> profile;
             case BALANCED -> profile.requesting(Feature.BALANCED_PLACEMENT);

@@ -163,7 +163,7 @@ public final class FeatureGate implements Features {
             isPersisting = true;
             context.metadata().rememberPermanent(feature, () -> {
                 isPersisting = false;
-                LOG.warn("{} is now on permanently: versions before 0.3.0 can no longer open this data directory or"
+                LOG.warn("{} is now on permanently: versions that lack it can no longer open this data directory or"
                         + " join this cluster", feature.code());
                 check();
                 membership.introduceEverywhere();

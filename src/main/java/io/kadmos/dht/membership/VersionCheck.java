@@ -37,7 +37,7 @@ final class VersionCheck {
             return Optional.empty();
         }
         String reason = "its version " + theirs.release() + " does not support " + metadata.permanentFeatures()
-                + ", which this cluster uses; the node must be upgraded to 0.3.0 or later";
+                + ", which this cluster uses; the node must be upgraded to the version of the other nodes";
         Long logged = rejected.putLast(contact, theirs.incarnation());
         if (logged == null || logged != theirs.incarnation()) {
             LOG.error("rejected node {} at {}: {}", theirs.nodeName(), contact.endpoint(), reason);

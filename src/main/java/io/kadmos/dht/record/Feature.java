@@ -8,7 +8,10 @@ public enum Feature {
     /** Values above 1 MiB, and bodies stored apart from their rows. It changes the disk format, so it is permanent. */
     LARGE_VALUES(0, true),
     /** Placement that bounds each node's load and spreads replicas over zones. It can be turned off again. */
-    BALANCED_PLACEMENT(1, false);
+    BALANCED_PLACEMENT(1, false),
+
+    /** Large bodies stored in their own files. It changes the disk format, so it is permanent. */
+    VALUE_FILES(2, true);
 
     private final int bit;
     private final boolean isPermanent;

@@ -51,10 +51,15 @@ public interface Disk {
     }
 
     /**
-     * Marks the disk so that versions before 0.3.0 refuse to open it (protocol.md U3). The mark is durable before any
-     * batch that is submitted later. A disk that no other process can open needs no mark.
+     * Marks the disk so that versions without a format refuse to open it (protocol.md U3). The mark is durable
+     * before any batch that is submitted later. A disk that no other process can open needs no mark.
      */
-    default void raiseFormat() {}
+    default void raiseFormat(Format format) {}
+
+    /** The formats after the first, each named after its feature. A later one includes the earlier ones. */
+    enum Format {
+        LARGE_VALUES, VALUE_FILES
+    }
 
     /** Whether the volume is above its high watermark. Writes still succeed. */
     boolean isFull();

@@ -147,7 +147,8 @@ public final class NodeMetadata {
 
     private void raiseFormatFor(FeatureSet permanent) {
         if (!permanent.isEmpty()) {
-            disk.raiseFormat();
+            disk.raiseFormat(
+                    permanent.contains(Feature.VALUE_FILES) ? Disk.Format.VALUE_FILES : Disk.Format.LARGE_VALUES);
         }
     }
 

@@ -136,8 +136,8 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
-    public void raiseFormat() {
-        disk.raiseFormat();
+    public void raiseFormat(Disk.Format format) {
+        disk.raiseFormat(format);
     }
 
     @Override

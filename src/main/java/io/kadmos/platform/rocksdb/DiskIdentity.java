@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 import io.kadmos.dht.record.DiskId;
@@ -23,7 +24,7 @@ import io.kadmos.dht.record.DiskId;
  * The checksum covers the bytes of all lines before it. The parser refuses an unknown format before it reads anything
  * else, so that a later format may change everything but the first two lines.
  *
- * @param format {@link #FIRST_FORMAT}, or {@link #LARGE_VALUES_FORMAT}, which has the same lines
+ * @param format from {@link #FIRST_FORMAT} to {@link #VALUE_FILES_FORMAT}, which all have the same lines
  */
 record DiskIdentity(String clusterName, String nodeName, DiskId disk, int format) {
 
@@ -31,6 +32,8 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk, int format
     static final int FIRST_FORMAT = 1;
     /** The database may hold large values and rows of format 2. Versions before 0.3.0 refuse the directory. */
     static final int LARGE_VALUES_FORMAT = 2;
+    /** The database may refer to {@link ValueFiles}. Versions before 0.4.0 refuse the directory. */
+    static final int VALUE_FILES_FORMAT = 3;
 
     private static final String COMMENT = "# Identity of a Kadmos data directory. Never edit or copy it: a copy would"
             + " be the same disk twice.";
@@ -40,9 +43,9 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk, int format
     static DiskIdentity parse(String text) {
         List<String> lines = Arrays.asList(text.split("\n", -1));
         String format = lines.size() < 2 ? "" : field(lines, 0);
-        if (!format.equals(String.valueOf(FIRST_FORMAT)) && !format.equals(String.valueOf(LARGE_VALUES_FORMAT))) {
+        if (IntStream.rangeClosed(FIRST_FORMAT, VALUE_FILES_FORMAT).noneMatch(known -> format.equals("" + known))) {
             throw new IllegalArgumentException("format " + format + " is unknown; this version reads formats "
-                    + FIRST_FORMAT + " and " + LARGE_VALUES_FORMAT);
+                    + FIRST_FORMAT + " to " + VALUE_FILES_FORMAT);
         }
         if (lines.size() != FIELDS.size() + 2 || !lines.getLast().isEmpty()) {
             throw new IllegalArgumentException("unexpected number of lines: " + (lines.size() - 1));
@@ -55,9 +58,9 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk, int format
                 Integer.parseInt(format));
     }
 
-    /** This identity in the format of a directory that may hold large values. */
-    DiskIdentity raised() {
-        return new DiskIdentity(clusterName, nodeName, disk, LARGE_VALUES_FORMAT);
+    /** This identity in a format that is at least the given one. */
+    DiskIdentity raised(int least) {
+        return new DiskIdentity(clusterName, nodeName, disk, Math.max(format, least));
     }
 
     /** The content of the file. */

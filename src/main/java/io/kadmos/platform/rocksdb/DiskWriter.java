@@ -1,5 +1,6 @@
 package io.kadmos.platform.rocksdb;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ final class DiskWriter {
     /** RocksDB checks for free space every few seconds. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
-    private final RocksStore store;
+    private final ValueFiles files;
     private final FreeSpaceMonitor freeSpace;
     private final EventLoop loop;
     private final DiskListener listener;
@@ -50,8 +51,8 @@ final class DiskWriter {
     private long lastCommitNanos;
     private long unmeasuredBytes;
 
-    private DiskWriter(RocksStore store, FreeSpaceMonitor freeSpace, EventLoop loop, DiskListener listener) {
-        this.store = store;
+    private DiskWriter(ValueFiles files, FreeSpaceMonitor freeSpace, EventLoop loop, DiskListener listener) {
+        this.files = files;
         this.freeSpace = freeSpace;
         this.loop = loop;
         this.listener = listener;
@@ -59,8 +60,8 @@ final class DiskWriter {
     }
 
     /** Starts the thread. */
-    static DiskWriter start(RocksStore store, FreeSpaceMonitor freeSpace, EventLoop loop, DiskListener listener) {
-        DiskWriter writer = new DiskWriter(store, freeSpace, loop, listener);
+    static DiskWriter start(ValueFiles files, FreeSpaceMonitor freeSpace, EventLoop loop, DiskListener listener) {
+        DiskWriter writer = new DiskWriter(files, freeSpace, loop, listener);
         writer.thread.start();
         return writer;
     }
@@ -107,6 +108,8 @@ final class DiskWriter {
             }
         } catch (RocksDBException e) {
             listener.failed(new StorageException("a write failed: " + RocksStore.describe(e)));
+        } catch (IOException e) {
+            listener.failed(new StorageException("a write failed: " + e));
         } catch (Exception | Error e) { // top-level handler: without this thread, no write becomes durable
             FatalErrorHandler.check(e); // an exhausted heap says nothing about the disk
             LOG.error("unexpected exception in the disk writer thread", e);
@@ -124,7 +127,7 @@ final class DiskWriter {
     }
 
     /** Runs jobs in order, grouping consecutive batches. Returns whether more jobs may follow. */
-    private boolean doAll(List<Job> jobs) throws RocksDBException {
+    private boolean doAll(List<Job> jobs) throws RocksDBException, IOException {
         Group group = new Group();
         for (Job job : jobs) {
             if (!(job instanceof Job.Write) || group.bytes >= MAX_GROUP_BYTES) {
@@ -147,10 +150,10 @@ final class DiskWriter {
     }
 
     /** No other write can come between reading a value and writing it, because only this thread writes. */
-    private void commitAgain(List<byte[]> keys) throws RocksDBException {
+    private void commitAgain(List<byte[]> keys) throws RocksDBException, IOException {
         Group group = new Group();
         for (byte[] key : keys) {
-            if (store.read(key) instanceof Reading.Found(var value)) {
+            if (files.read(key) instanceof Reading.Found(var value)) {
                 group.add(new Job.Write(List.of(new Edit(key, value, value.length)), () -> {}));
             }
             if (group.bytes >= MAX_GROUP_BYTES) {
@@ -164,16 +167,20 @@ final class DiskWriter {
      * Makes a group durable and reports it to the loop. Returns the next, empty group. An empty batch is only a barrier
      * that waits for earlier batches, so it needs no fsync.
      */
-    private Group commit(Group group) throws RocksDBException {
+    private Group commit(Group group) throws RocksDBException, IOException {
         if (!group.writes.isEmpty()) {
+            boolean hasFreedSpace = false;
             if (!group.batches.isEmpty()) {
                 long beganNanos = System.nanoTime();
-                commitWhenSpaceIsFree(group.batches);
+                ValueFiles.Change change = files.plan(group.batches);
+                whenSpaceIsFree(change::writeFiles);
+                whenSpaceIsFree(change::commit);
                 lastCommitNanos = System.nanoTime() - beganNanos;
                 listener.written(Duration.ofNanos(lastCommitNanos));
+                hasFreedSpace = change.deleteReplacedFiles();
             }
             unmeasuredBytes += group.bytes;
-            if (unmeasuredBytes >= MEASURED_BYTES) {
+            if (unmeasuredBytes >= MEASURED_BYTES || hasFreedSpace) {
                 freeSpace.measureAfter(unmeasuredBytes);
                 unmeasuredBytes = 0;
             }
@@ -183,31 +190,39 @@ final class DiskWriter {
     }
 
     /**
-     * Commits, retrying while the volume is full, which is temporary and loses nothing. Whatever a failed attempt left
-     * in the log is either dropped or identical to the retry.
+     * Repeats a step while the volume is full, which is temporary and loses nothing. Whatever a failed attempt left in
+     * the log is either dropped or identical to the retry.
      */
-    private void commitWhenSpaceIsFree(List<List<Edit>> batches) throws RocksDBException {
+    private void whenSpaceIsFree(Step step) throws RocksDBException, IOException {
         while (true) {
             try {
-                store.commit(batches);
+                step.run();
                 break;
             } catch (RocksDBException e) {
                 if (!RocksStore.isOutOfSpace(e)) {
                     throw e;
                 }
-                if (!outOfSpace) {
-                    LOG.error(
-                            "the volume has no space left: writes are paused until space is freed, reads continue ({})",
-                            RocksStore.describe(e));
+                awaitSpace(RocksStore.describe(e));
+            } catch (IOException e) {
+                if (!files.isOutOfSpace(e)) {
+                    throw e;
                 }
-                outOfSpace = true;
-                LockSupport.parkNanos(RETRY_AFTER.toNanos());
+                awaitSpace(e.toString());
             }
         }
         if (outOfSpace) {
             LOG.warn("the volume has free space again; writes have resumed");
             outOfSpace = false;
         }
+    }
+
+    private void awaitSpace(String cause) {
+        if (!outOfSpace) {
+            LOG.error("the volume has no space left: writes are paused until space is freed, reads continue ({})",
+                    cause);
+        }
+        outOfSpace = true;
+        LockSupport.parkNanos(RETRY_AFTER.toNanos());
     }
 
     /** Whether writes wait for space on the volume; callable from any thread. */
@@ -232,6 +247,11 @@ final class DiskWriter {
         if (bug != null) {
             throw bug;
         }
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws RocksDBException, IOException;
     }
 
     /** A job of the thread. */

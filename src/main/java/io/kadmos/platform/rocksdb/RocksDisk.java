@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     private final EventLoop loop;
     private final RocksStore store;
+    private final ValueFiles files;
     private final DiskWriter writer;
     private final ExecutorService readers;
     private final ExecutorService scanner = Executors
@@ -68,14 +70,19 @@ public final class RocksDisk implements Disk, AutoCloseable {
     /** Values that were read and that the loop has not taken yet. */
     private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
     private final long queueBytes;
-    private Runnable raiseDirectoryFormat = () -> {};
+    private final boolean allowsValueFiles;
+    private IntConsumer raiseDirectoryFormat = _ -> {};
     private final AtomicLong pendingBytes = new AtomicLong();
+    /** The size of the large values that the queued batches replace. */
+    private final AtomicLong replacedBytes = new AtomicLong();
 
     private RocksDisk(Path database, Ballast ballast, Settings settings, EventLoop loop, DiskListener listener) {
         this.loop = loop;
         this.store = RocksStore.open(database, settings.sync(), settings.cacheBytes());
+        this.files = ValueFiles.open(database, store);
+        this.allowsValueFiles = settings.allowsValueFiles();
         this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, ballast);
-        this.writer = DiskWriter.start(store, freeSpace, loop, listener);
+        this.writer = DiskWriter.start(files, freeSpace, loop, listener);
         this.queueBytes = settings.queueBytes();
         this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
         this.maintenance = new DiskMaintenance(store, writer, freeSpace);
@@ -90,8 +97,10 @@ public final class RocksDisk implements Disk, AutoCloseable {
      * @param highWatermark the used fraction of the volume, 0 to 1, above which it counts as full
      * @param queueBytes how many bytes may be queued before the disk applies backpressure
      * @param cacheBytes the size of the off-heap read cache
+     * @param allowsValueFiles whether new values are stored in their own files once that feature is on
      */
-    public record Settings(boolean sync, double highWatermark, long queueBytes, long cacheBytes) {}
+    public record Settings(boolean sync, double highWatermark, long queueBytes, long cacheBytes,
+            boolean allowsValueFiles) {}
 
     /**
      * Opens the database of a directory.
@@ -111,18 +120,27 @@ public final class RocksDisk implements Disk, AutoCloseable {
     }
 
     @Override
-    public void raiseFormat() {
-        writer.inOrder(raiseDirectoryFormat);
-        writer.inOrder(store::useBlobFiles);
+    public void raiseFormat(Disk.Format format) {
+        boolean usesFiles = allowsValueFiles && format == Disk.Format.VALUE_FILES;
+        writer.inOrder(() -> {
+            raiseDirectoryFormat.accept(usesFiles ? DiskIdentity.VALUE_FILES_FORMAT : DiskIdentity.LARGE_VALUES_FORMAT);
+            store.useBlobFiles();
+            if (usesFiles) {
+                files.turnOn();
+            }
+        });
     }
 
     @Override
     public void write(List<Edit> batch, Runnable durable) {
         int bytes = bytes(batch);
+        long replaced = replacedBytes(batch);
         pendingBytes.addAndGet(bytes);
+        replacedBytes.addAndGet(replaced);
         batch.forEach(edit -> pending.put(edit.key(), edit));
         writer.write(batch, () -> {
             pendingBytes.addAndGet(-bytes);
+            replacedBytes.addAndGet(-replaced);
             batch.forEach(this::forget);
             durable.run();
         });
@@ -137,7 +155,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
         }
         store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
             handedOver.acquireUninterruptibly();
-            Reading reading = store.read(key);
+            Reading reading = files.read(key);
             loop.execute(() -> {
                 handedOver.release();
                 callback.accept(reading);
@@ -207,8 +225,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public Usage usage() {
-        return new Usage(store.bytes(), maintenance.reclaimableBytes(), afterQueue(freeSpace.freeBytes()),
-                maintenance.isFailing());
+        return new Usage(bytes(), replacedBytes.get() + maintenance.reclaimableBytes(),
+                afterQueue(freeSpace.freeBytes()), maintenance.isFailing());
     }
 
     /** What remains of some space when the queued batches are written. */
@@ -230,7 +248,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
      * Roughly how many bytes the database takes, as of a few seconds before the last write; callable from any thread.
      */
     public long bytes() {
-        return store.bytes();
+        return store.bytes() + files.bytes();
     }
 
     /** Finishes the queued batches, then closes the database. Not to be called on the loop. */
@@ -254,6 +272,14 @@ public final class RocksDisk implements Disk, AutoCloseable {
         int bytes = 0;
         for (Edit edit : batch) {
             bytes += edit.value() == null ? 0 : edit.value().length;
+        }
+        return bytes;
+    }
+
+    private static long replacedBytes(List<Edit> batch) {
+        long bytes = 0;
+        for (Edit edit : batch) {
+            bytes += edit.replacedBytes();
         }
         return bytes;
     }

@@ -203,6 +203,13 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
+    /** Makes all commits durable, even if the settings do not ask for that. */
+    void sync() throws RocksDBException {
+        if (!writing.sync()) {
+            database.syncWal();
+        }
+    }
+
     /** At least the size of the encoded batch, which would otherwise be copied whenever it grows. */
     private static int size(List<List<Edit>> batches) {
         int bytes = ENTRY_OVERHEAD_BYTES;
@@ -257,7 +264,8 @@ final class RocksStore implements AutoCloseable {
     /**
      * Reads a key from memory only; empty if the disk must be read. RocksDB's get signals that case with an exception,
      * which costs more than the lookup. keyMayExist does not throw, but it reports a corrupt block as absent (so get
-     * confirms absence) and an uncached index as an empty value (so the disk confirms that).
+     * confirms absence) and an uncached index as an empty value (so the disk confirms that). The entry of a value in
+     * {@link ValueFiles} is empty too.
      */
     Optional<Reading> readFromMemory(byte[] key) {
         Holder<byte[]> value = new Holder<>();

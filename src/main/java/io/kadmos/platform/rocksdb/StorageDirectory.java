@@ -111,14 +111,14 @@ public final class StorageDirectory implements AutoCloseable {
     }
 
     /**
-     * Atomically and durably raises the format in the identity file, so that versions before 0.3.0 refuse the directory
+     * Atomically and durably raises the format in the identity file, so that older versions refuse the directory
      * before they open its database (protocol.md U3). Must be called after {@link #confirm}.
      */
-    void raiseFormat() {
+    void raiseFormat(int format) {
         try {
             DiskIdentity identity = read(path).orElseThrow();
-            if (!identity.equals(identity.raised())) {
-                write(identity.raised());
+            if (!identity.equals(identity.raised(format))) {
+                write(identity.raised(format));
                 publish();
                 PrivateFiles.close(path, Stream.of(path.resolve(IDENTITY)));
             }
@@ -182,7 +182,7 @@ public final class StorageDirectory implements AutoCloseable {
             return;
         }
         try (Stream<Path> database = Files.exists(path.resolve(DATABASE))
-                ? Files.walk(path.resolve(DATABASE))
+                ? Files.walk(path.resolve(DATABASE), 1)
                 : Stream.empty()) {
             PrivateFiles.close(path, Stream.concat(Stream.of(LOCK, IDENTITY).map(path::resolve), database));
         }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.platform.net.VertxEventLoop;
@@ -73,17 +74,22 @@ final class FullVolumeIT {
         }
     }
 
-    @Test
-    void waitsWhileANeighbourHasTakenAllSpaceAndLosesNothing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitsWhileANeighbourHasTakenAllSpaceAndLosesNothing(boolean usesValueFiles) throws Exception {
         try (TestVolume mounted = TestVolume.inMemory(volume, 64)) {
             RocksDisk disk = open();
+            if (usesValueFiles) {
+                loop.execute(() -> disk.raiseFormat(Disk.Format.VALUE_FILES));
+            }
             DiskProbe probe = new DiskProbe(disk, loop);
             probe.write(value("before"));
+            assertThat(Files.exists(volume.resolve("db/values"))).isEqualTo(usesValueFiles);
             Path neighbour = mounted.fill();
             int late = 12;
             CountDownLatch durable = new CountDownLatch(late);
             for (int i = 0; i < late; i++) {
-                Edit edit = value("late-" + i);
+                Edit edit = value("body-" + i);
                 loop.execute(() -> disk.write(List.of(edit), durable::countDown));
             }
 
@@ -96,7 +102,7 @@ final class FullVolumeIT {
 
             RocksDisk again = open();
             for (int i = 0; i < late; i++) {
-                assertThat(new DiskProbe(again, loop).get("late-" + i)).hasSize(VALUE_BYTES);
+                assertThat(new DiskProbe(again, loop).get("body-" + i)).hasSize(VALUE_BYTES);
             }
             again.close();
             assertThat(failures).isEmpty();
@@ -149,7 +155,8 @@ final class FullVolumeIT {
     }
 
     private RocksDisk open() {
-        return RocksDisk.open(volume.resolve("db"), new RocksDisk.Settings(true, 0.85, VALUE_BYTES, CACHE_BYTES), loop,
+        return RocksDisk.open(volume.resolve("db"), new RocksDisk.Settings(true, 0.85, VALUE_BYTES, CACHE_BYTES, true),
+                loop,
                 failures::add);
     }
 }

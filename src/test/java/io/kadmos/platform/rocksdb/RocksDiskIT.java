@@ -31,7 +31,7 @@ final class RocksDiskIT {
 
     private static final long QUEUE_BYTES = 1 << 20;
     private static final long CACHE_BYTES = 16 << 20;
-    private static final RocksDisk.Settings SETTINGS = new RocksDisk.Settings(true, 1, QUEUE_BYTES, CACHE_BYTES);
+    private static final RocksDisk.Settings SETTINGS = new RocksDisk.Settings(true, 1, QUEUE_BYTES, CACHE_BYTES, true);
 
     @TempDir
     private Path directory;
@@ -236,7 +236,8 @@ final class RocksDiskIT {
 
     @Test
     void isFullAboveTheWatermarkOnly() {
-        RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(true, 0, QUEUE_BYTES, CACHE_BYTES), loop,
+        RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(true, 0, QUEUE_BYTES, CACHE_BYTES, true),
+                loop,
                 reason -> {});
         DiskProbe probe = new DiskProbe(disk, loop);
         probe.<Boolean>ask(reply -> {
