@@ -155,6 +155,7 @@ final class DiskWriter {
         for (byte[] key : keys) {
             if (files.read(key) instanceof Reading.Found(var value)) {
                 group.add(new Job.Write(List.of(new Edit(key, value, value.length)), () -> {}));
+                group.isRewrite = true;
             }
             if (group.bytes >= MAX_GROUP_BYTES) {
                 group = commit(group);
@@ -172,7 +173,7 @@ final class DiskWriter {
             boolean hasFreedSpace = false;
             if (!group.batches.isEmpty()) {
                 long beganNanos = System.nanoTime();
-                ValueFiles.Change change = files.plan(group.batches);
+                ValueFiles.Change change = files.plan(group.batches, !group.isRewrite);
                 whenSpaceIsFree(change::writeFiles);
                 whenSpaceIsFree(change::commit);
                 lastCommitNanos = System.nanoTime() - beganNanos;
@@ -273,6 +274,8 @@ final class DiskWriter {
         /** The batches that are not empty. */
         private final List<List<Edit>> batches = new ArrayList<>();
         private long bytes;
+        /** The collector must not turn compressed values into files, which could take more space than it frees. */
+        private boolean isRewrite;
 
         void add(Job.Write write) {
             writes.add(write);

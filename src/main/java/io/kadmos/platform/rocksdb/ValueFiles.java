@@ -107,8 +107,14 @@ final class ValueFiles {
             Optional<Reference> reference = reference(key);
             Reading content = reference.map(this::read)
                     .orElseGet(() -> new Reading.Unreadable("the reference to a value's file cannot be read"));
+            if (content instanceof Reading.Found) {
+                return content;
+            }
             // A write may have replaced the file meanwhile, so a failure counts only if the reference is unchanged.
-            if (content instanceof Reading.Found || (isRetry && reference.equals(tried))) {
+            if (isRetry && reference.equals(tried)) {
+                if (content instanceof Reading.Absent) {
+                    LOG.warn("the value file {} is missing", file(reference.orElseThrow().number));
+                }
                 return content;
             }
             tried = reference;
@@ -120,7 +126,11 @@ final class ValueFiles {
         byte[] value = new byte[reference.length];
         try (InputStream in = Files.newInputStream(file(reference.number))) {
             int length = in.readNBytes(value, 0, value.length);
-            return new Reading.Found(length == value.length ? value : Arrays.copyOf(value, length));
+            if (length < value.length) {
+                LOG.warn("the value file {} is truncated", file(reference.number));
+                return new Reading.Found(Arrays.copyOf(value, length));
+            }
+            return new Reading.Found(value);
         } catch (NoSuchFileException _) {
             return new Reading.Absent();
         } catch (IOException e) {
@@ -130,8 +140,13 @@ final class ValueFiles {
 
     /** Plans the next commit. */
     Change plan(List<List<Edit>> batches) {
+        return plan(batches, true);
+    }
+
+    /** Like the other {@code plan}, but can keep all values in the database. */
+    Change plan(List<List<Edit>> batches, boolean mayCreateFiles) {
         Change change = new Change();
-        batches.forEach(batch -> batch.forEach(change::add));
+        batches.forEach(batch -> batch.forEach(edit -> change.add(edit, isOn && mayCreateFiles)));
         return change;
     }
 
@@ -149,7 +164,7 @@ final class ValueFiles {
         private final List<Reference> replaced = new ArrayList<>();
         private final Map<ByteBuffer, Optional<Reference>> latest = new HashMap<>();
 
-        private void add(Edit edit) {
+        private void add(Edit edit, boolean mayCreateFile) {
             if (!mayExist || !BodyTable.contains(edit.key())) {
                 edits.add(edit);
                 return;
@@ -158,7 +173,7 @@ final class ValueFiles {
             byte[] value = edit.value();
             Optional<Reference> before = latest.computeIfAbsent(ByteBuffer.wrap(key), _ -> reference(key));
             Optional<Reference> after = Optional.empty();
-            if (isOn && value != null && value.length >= MIN_BYTES) {
+            if (mayCreateFile && value != null && value.length >= MIN_BYTES) {
                 // No committed entry has had this sequence number, so none refers to the file.
                 after = Optional.of(new Reference(store.durableEdits() + edits.size(), value.length));
                 created.put(after.get(), value);

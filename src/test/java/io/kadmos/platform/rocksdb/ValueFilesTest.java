@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +25,7 @@ import org.rocksdb.RocksDBException;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.storage.BodyTable;
+import io.kadmos.platform.net.VertxEventLoop;
 
 /** Tests the files of large values beside a real database, with a restart between any two steps of a commit. */
 final class ValueFilesTest {
@@ -97,6 +99,20 @@ final class ValueFilesTest {
         commit(new Edit(KEY, value(3), ValueFiles.MIN_BYTES));
         assertOnlyValue(3);
         assertThat(store.blobs().replacedBytes()).isEqualTo(ValueFiles.MIN_BYTES);
+    }
+
+    @Test
+    void theCollectorKeepsAnOlderValueCompressed() throws Exception {
+        store.commit(List.of(List.of(put(KEY, 1))));
+        try (VertxEventLoop loop = VertxEventLoop.start(_ -> {})) {
+            DiskWriter writer = DiskWriter.start(files, new FreeSpaceMonitor(directory, 1, store, Ballast.NONE), loop,
+                    _ -> {});
+            writer.rewrite(List.of(KEY));
+            assertThat(writer.close(Duration.ofMinutes(1))).isTrue();
+        }
+
+        assertThat(store.durableEdits()).isEqualTo(2);
+        assertThat(files.bytes()).isZero();
     }
 
     @Test
