@@ -235,10 +235,10 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param cacheReserve Share of the node's capacity, which is its data plus its free space below the high
      *        watermark, that only keys outside caches may use. Caches shrink when less than twice as much is left.
      *        Range: between 0% and 40%. Reason: A full cache must not make other writes fail.
-     * @param valueFiles Whether values and chunks of 256 KiB or more are stored in their own files, which is faster and
-     *        frees their space at once, but does not compress them. With auto, only a cluster that version 0.4.0 or
-     *        later bootstrapped does so. Setting on at all nodes of an upgraded cluster prevents a downgrade
-     *        permanently. With off, this node creates no such files. Range: auto, on or off.
+     * @param valueFiles Whether values and chunks of 256 KiB or more are stored in their own files, which is faster but
+     *        does not compress them. With "auto", only a cluster that version 0.4.0 or later bootstrapped does so. An
+     *        upgraded cluster needs "on" at all nodes, which permanently prevents a downgrade. With "off", this node
+     *        creates no such files. Range: auto, on or off.
      */
     public record Storage(Engine engine, boolean sync, Share highWatermark, Duration reclaimAfter, Share cacheReserve,
             ValueFiles valueFiles) {

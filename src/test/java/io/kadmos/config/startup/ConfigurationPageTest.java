@@ -93,7 +93,7 @@ final class ConfigurationPageTest {
             case "datasize" -> "size";
             case "share" -> "percentage";
             case "double" -> "number";
-            case "engine", "mode" -> "string";
+            case "engine", "level", "mode", "placement", "valuefiles" -> "string";
             default -> type;
         };
     }
