@@ -35,7 +35,7 @@ final class CommandLineIT {
 
     @BeforeEach
     void define() {
-        cluster = new ProcessCluster(directory, List.of("a", "b", "c"));
+        cluster = new ProcessCluster(directory, List.of("a", "b", "c"), ProcessCluster.LONG_DEADLINE);
     }
 
     @AfterEach

@@ -84,7 +84,7 @@ final class ConsoleIT {
 
     @Test
     void showsTheClusterFollowsItAndChangesAValue() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, ProcessCluster.LONG_DEADLINE)) {
             cluster.form();
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);
             page.setDefaultTimeout(TIMEOUT_MILLIS);
@@ -113,7 +113,8 @@ final class ConsoleIT {
     @Test
     void asksForATokenAndTriesTheInterfaceWithIt() throws Exception {
         Path tokens = Files.writeString(directory.resolve("tokens.yml"), TOKENS);
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"), "--kadmos.replication.factor=1",
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"), ProcessCluster.LONG_DEADLINE,
+                "--kadmos.replication.factor=1",
                 "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens)) {
             cluster.form();
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);

@@ -3,6 +3,8 @@ package io.kadmos.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,7 +32,8 @@ final class ListingAndFollowingIT {
 
     @Test
     void nothingIsMissedWhileNodesComeAndGo() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"))) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
+                ProcessCluster.LONG_DEADLINE)) {
             cluster.form();
             List<String> keys = IntStream.range(100, 100 + KEYS).mapToObj(i -> "there/" + i).toList();
             write(cluster.node("alice"), keys);
@@ -66,8 +69,9 @@ final class ListingAndFollowingIT {
         for (String key : keys) {
             assertThat(node.put(key, "x")).isEqualTo(201);
             String gone = key.replace("there/", "gone/");
-            node.put(gone, "x");
-            assertThat(node.send(node.request("/kv/" + gone).DELETE())).isEqualTo(204);
+            assertThat(node.put(gone, "x")).isEqualTo(201);
+            HttpResponse<String> deletion = node.send(node.request("/kv/" + gone).DELETE(), BodyHandlers.ofString());
+            assertThat(deletion.statusCode()).as("%s", deletion.body()).isEqualTo(204);
         }
     }
 

@@ -14,6 +14,8 @@ import tools.jackson.databind.JsonNode;
 final class ProcessCluster implements AutoCloseable {
 
     static final String SECRET = "correct horse battery staple";
+    /** For tests that do not retry. Other tests can keep a node from the CPU for longer than the default deadline. */
+    static final String LONG_DEADLINE = "--kadmos.http.request-deadline=8s";
     private static final Duration TIMEOUT = Duration.ofMinutes(6);
     private static final long POLL_MILLIS = 250;
 

@@ -61,7 +61,7 @@ final class ProcessClusterIT {
     @Test
     void nodesMayDifferInTheSizeOfTheirDatagrams() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob"),
-                "--kadmos.http.request-deadline=8s")) {
+                ProcessCluster.LONG_DEADLINE)) {
             ProcessNode alice = cluster.addInitialMember("alice", ProcessCluster.SECRET);
             ProcessNode bob = cluster.addInitialMember("bob", ProcessCluster.SECRET);
             alice.start(List.of("-Dkadmos.peer.max-datagram-bytes=9000"));

@@ -84,7 +84,8 @@ final class PrometheusIT {
     void scrapesAllMetricsServesTheDashboardAndDetectsALoss() throws Exception {
         Tool.named("prometheus");
         Path policies = Files.writeString(directory.resolve("policies"), "policies: [{prefix: c/, cache-size: 1GB}]");
-        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, "--kadmos.policies.file=" + policies)) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, ProcessCluster.LONG_DEADLINE,
+                "--kadmos.policies.file=" + policies)) {
             cluster.form();
             work(cluster);
             reportsWhatIsPromised(cluster.node("alice").metrics());

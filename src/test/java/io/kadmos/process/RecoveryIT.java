@@ -25,7 +25,8 @@ final class RecoveryIT {
 
     @Test
     void slotsThatLostMostOfTheirDisksServeAgainWithWhatIsLeft() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"))) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
+                ProcessCluster.LONG_DEADLINE)) {
             cluster.form();
             ProcessNode alice = cluster.node("alice");
             for (String key : KEYS) {

@@ -39,6 +39,7 @@ final class TracingIT {
     void reportsOneTraceOfAllNodesThatAreActive() throws Exception {
         try (SpanCollector collector = new SpanCollector();
                 ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
+                        ProcessCluster.LONG_DEADLINE,
                         "--kadmos.tracing.endpoint=" + collector.endpoint(), "--kadmos.tracing.sample=0")) {
             cluster.form();
             ProcessNode alice = cluster.node("alice");
