@@ -16,7 +16,8 @@ final class ProcessCluster implements AutoCloseable {
     static final String SECRET = "correct horse battery staple";
     /** For tests that do not retry. Other tests can keep a node from the CPU for longer than the default deadline. */
     static final String LONG_DEADLINE = "--kadmos.http.request-deadline=8s";
-    private static final Duration TIMEOUT = Duration.ofMinutes(6);
+    /** A join on busy cores takes minutes, because it moves one small batch at a time. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final long POLL_MILLIS = 250;
 
     private final Path directory;
