@@ -121,11 +121,11 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void raiseFormat(Disk.Format format) {
-        boolean usesFiles = allowsValueFiles && format == Disk.Format.VALUE_FILES;
+        boolean usesFiles = format == Disk.Format.VALUE_FILES;
         writer.inOrder(() -> {
             raiseDirectoryFormat.accept(usesFiles ? DiskIdentity.VALUE_FILES_FORMAT : DiskIdentity.LARGE_VALUES_FORMAT);
             store.useBlobFiles();
-            if (usesFiles) {
+            if (usesFiles && allowsValueFiles) {
                 files.turnOn();
             }
         });

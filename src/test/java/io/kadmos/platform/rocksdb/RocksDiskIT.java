@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
+import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
@@ -223,6 +225,22 @@ final class RocksDiskIT {
         } finally {
             store.commit(batches);
         }
+    }
+
+    @Test
+    void raisesTheFormatEvenIfThisNodeCreatesNoValueFiles() {
+        try (StorageDirectory data = StorageDirectory.open(directory)) {
+            data.claim("kadmos", "alice", new SplittableRandom(1));
+            RocksDisk.Settings settings = new RocksDisk.Settings(true, 1, QUEUE_BYTES, CACHE_BYTES, false);
+            try (RocksDisk disk = RocksDisk.open(data, settings, loop, _ -> {})) {
+                data.confirm();
+                loop.execute(() -> disk.raiseFormat(Disk.Format.VALUE_FILES));
+                new DiskProbe(disk, loop).write(put("body", "v".repeat(ValueFiles.MIN_BYTES)));
+            }
+        }
+
+        assertThat(directory.resolve("identity")).content().contains("format=3");
+        assertThat(directory.resolve("db/values")).doesNotExist();
     }
 
     @Test
