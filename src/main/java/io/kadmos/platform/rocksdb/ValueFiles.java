@@ -139,11 +139,6 @@ final class ValueFiles {
     }
 
     /** Plans the next commit. */
-    Change plan(List<List<Edit>> batches) {
-        return plan(batches, true);
-    }
-
-    /** Like the other {@code plan}, but can keep all values in the database. */
     Change plan(List<List<Edit>> batches, boolean mayCreateFiles) {
         Change change = new Change();
         batches.forEach(batch -> batch.forEach(edit -> change.add(edit, isOn && mayCreateFiles)));
@@ -274,7 +269,7 @@ final class ValueFiles {
         }
     }
 
-    /** Also empty if the reference is unreadable. Its file then stays until the next start. */
+    /** Also empty if the reference is unreadable. Its file is then not deleted. */
     private Optional<Reference> reference(byte[] key) {
         return store.read(referenceKey(key)) instanceof Reading.Found(var entry)
                 ? Optional.of(Reference.of(entry))

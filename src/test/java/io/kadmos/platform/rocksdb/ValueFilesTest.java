@@ -73,7 +73,7 @@ final class ValueFilesTest {
     @ValueSource(booleans = {false, true})
     void anInterruptedCommitLeavesOneValueAndOneFile(boolean isCommitted) throws Exception {
         commit(put(KEY, 1));
-        ValueFiles.Change change = files.plan(List.of(List.of(put(KEY, 2))));
+        ValueFiles.Change change = files.plan(List.of(List.of(put(KEY, 2))), true);
         change.writeFiles();
         if (isCommitted) {
             change.commit();
@@ -183,7 +183,7 @@ final class ValueFilesTest {
     }
 
     private void commit(Edit... edits) throws IOException, RocksDBException {
-        ValueFiles.Change change = files.plan(Stream.of(edits).map(List::of).toList());
+        ValueFiles.Change change = files.plan(Stream.of(edits).map(List::of).toList(), true);
         change.writeFiles();
         change.commit();
         change.deleteReplacedFiles();
