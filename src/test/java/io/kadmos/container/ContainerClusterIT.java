@@ -10,10 +10,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.testcontainers.junit.jupiter.Testcontainers;
 
 import io.kadmos.chart.BackupJob;
@@ -23,8 +22,7 @@ import io.kadmos.chart.BackupJob;
  * starts them with the wrong secret. Every test starts with a cluster that tolerates the loss of any one node.
  */
 @Testcontainers(disabledWithoutDocker = true)
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN) // the image build mostly waits, so overlap it with the longest classes
+@Isolated("Linux gives a container a fixed share of the CPU, however many threads the nodes of other tests run")
 @Tag("long")
 final class ContainerClusterIT {
 

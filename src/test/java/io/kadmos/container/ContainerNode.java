@@ -189,9 +189,19 @@ final class ContainerNode {
         return send(request(HTTP, "/kv/" + key).build());
     }
 
-    /** The node's response from an endpoint under {@code /cluster}. */
+    /** The node's response from an endpoint under {@code /cluster}. A 503 is retried, and any other error fails. */
     JsonNode cluster(String path) throws IOException, InterruptedException {
-        return JSON.readTree(send(request(HTTP, "/cluster" + path).build()).body());
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        HttpRequest request = request(HTTP, "/cluster" + path).build();
+        HttpResponse<String> response = send(request);
+        while (response.statusCode() == 503 && System.nanoTime() < deadline) {
+            Thread.sleep(POLL_MILLIS);
+            response = send(request);
+        }
+        if (response.statusCode() != 200) {
+            throw new AssertionError(name + " responds with " + response.body() + "\n" + log());
+        }
+        return JSON.readTree(response.body());
     }
 
     private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
