@@ -68,6 +68,12 @@ final class RocksStore implements AutoCloseable {
     private static final long TABLES_OF_A_VOLUME = 64;
     private static final long MIN_TABLE_BYTES = 2 << 20;
     private static final long MAX_TABLE_BYTES = 64 << 20;
+
+    /** Each compaction of flushed tables rewrites the whole first level, which must therefore be about their size. */
+    private static final long FIRST_LEVEL_BYTES = 4 * MEMTABLE_BYTES;
+
+    /** Small tables let compaction skip unchanged ranges. On a large volume they double in size with each level. */
+    private static final long FIRST_TABLE_BYTES = 16 << 20;
     /** A table and what it overlaps in the next level, which is ten times as large. */
     private static final long MERGED_TABLES = 12;
     /** Above the size of a row with an inline value, so that listing rows reads no blobs. */
@@ -91,7 +97,7 @@ final class RocksStore implements AutoCloseable {
     private volatile long durableEdits;
     private volatile long bytes;
     private volatile long measuredNanos;
-    /** The target size of a compacted table. */
+    /** The table size for which the volume has space during a compaction. */
     private final long tableBytes;
     private final CorruptTables corruption;
     private final BlobCollector blobs;
@@ -391,8 +397,9 @@ final class RocksStore implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(LOG_FILE_BYTES)
                 .setKeepLogFileNum(LOG_FILES)
-                .setTargetFileSizeBase(tableBytes)
-                .setMaxBytesForLevelBase(4 * tableBytes)
+                .setTargetFileSizeBase(Math.min(tableBytes, FIRST_TABLE_BYTES))
+                .setTargetFileSizeMultiplier(tableBytes == MAX_TABLE_BYTES ? 2 : 1)
+                .setMaxBytesForLevelBase(Math.min(4 * tableBytes, FIRST_LEVEL_BYTES))
                 .setTableFormatConfig(tables);
     }
 
