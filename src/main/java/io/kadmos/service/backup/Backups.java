@@ -181,8 +181,12 @@ public final class Backups {
 
             @Override
             public Optional<Value> getDamaged(Key key) {
-                return Results.read(operations.readUnlimited(Requester.NODE, key))
-                        .filter(value -> includesCaches || !policies.isEvictable(key, value));
+                return Results.read(operations.readUnlimited(Requester.NODE, key));
+            }
+
+            @Override
+            public boolean includes(Key key, Value value) {
+                return includesCaches || !policies.isEvictable(key, value);
             }
 
             @Override

@@ -31,13 +31,21 @@ final class Export {
     /** Enough to hide round trips. */
     private static final int PAGES_IN_FLIGHT = 16;
 
+    /** This many reads of small values may be in flight in place of one read of a value of any size. */
+    private static final int SMALL_READS = 16;
+    private static final int SMALL_BYTES = 16 << 10;
+
+    /** Keys arrive in hash order, so after this many small values in a row, few of the next ones will be larger. */
+    private static final int SMALL_RUN = 256;
+
     private final Source source;
     private final BackupFormat format;
-    /** The most values in memory at once. */
+    /** The most values of the maximum size in memory at once. */
     private final int most;
     private final OutputStream out;
     private long written;
     private long missing;
+    private long smallValuesInARow;
     private boolean hasLargeValues;
     private final List<String> damaged = new ArrayList<>();
     private final Set<Integer> gaps = new TreeSet<>();
@@ -61,6 +69,9 @@ final class Export {
         /** Reads a key that has a corrupt copy, without retries. @throws Problem if it cannot be read */
         Optional<Value> getDamaged(Key key);
 
+        /** Whether a value belongs in the backup. */
+        boolean includes(Key key, Value value);
+
         /** Passes the chunks of a large value to a sink. @throws Problem if one cannot be read */
         void download(Manifest manifest, ValueSink sink) throws IOException;
     }
@@ -68,7 +79,7 @@ final class Export {
     /** Writes the whole backup and returns the number of keys. @throws Problem of an operation that failed */
     long write(Header header, int slots) throws IOException {
         out.write(format.header(header));
-        try (Pipeline<Found> values = new Pipeline<>(most, this::write);
+        try (Pipeline<Found> values = new Pipeline<>(most * SMALL_READS, this::write);
                 Pipeline<Page> pages = new Pipeline<>(PAGES_IN_FLIGHT, page -> read(page, values))) {
             for (int i = 0; i < slots; i++) {
                 Slot slot = new Slot(i);
@@ -97,7 +108,13 @@ final class Export {
 
     private record Page(Slot slot, KeyPage keys) {}
 
-    private record Found(Key key, Optional<Value> value, boolean isDamaged) {}
+    private record Found(Key key, Optional<Value> value, Result result) {}
+
+    private enum Result {
+        READ, CORRUPT,
+        /** The value exceeded the memory that its read had reserved, and was dropped. */
+        TOO_LARGE
+    }
 
     private void read(Page page, Pipeline<Found> values) throws IOException {
         KeyPage keys = page.keys();
@@ -115,16 +132,32 @@ final class Export {
 
     private void read(KeyPage page, Pipeline<Found> values) throws IOException {
         for (Key key : page.keys()) {
-            boolean isDamaged = page.corrupt().contains(key);
-            values.add(() -> isDamaged ? readDamaged(key) : new Found(key, source.get(key), false));
+            if (page.corrupt().contains(key)) {
+                values.add(SMALL_READS, () -> readDamaged(key));
+            } else if (smallValuesInARow >= SMALL_RUN) {
+                values.add(() -> readSmall(key));
+            } else {
+                values.add(SMALL_READS, () -> new Found(key, source.get(key), Result.READ));
+            }
         }
+    }
+
+    private Found readSmall(Key key) throws InterruptedException {
+        Optional<Value> value = source.get(key);
+        return value.map(Export::isSmall).orElse(true)
+                ? new Found(key, value, Result.READ)
+                : new Found(key, Optional.empty(), Result.TOO_LARGE);
+    }
+
+    private static boolean isSmall(Value value) {
+        return value.body().value().length() <= SMALL_BYTES;
     }
 
     private Found readDamaged(Key key) {
         try {
-            return new Found(key, source.getDamaged(key), false);
+            return new Found(key, source.getDamaged(key), Result.READ);
         } catch (Problem _) { // reported in the last line
-            return new Found(key, Optional.empty(), true);
+            return new Found(key, Optional.empty(), Result.CORRUPT);
         }
     }
 
@@ -137,11 +170,13 @@ final class Export {
     }
 
     private void write(Found found) throws IOException {
-        if (found.isDamaged()) {
+        if (found.result() == Result.CORRUPT) {
             omit(found.key());
         }
         boolean isLarge = found.value().filter(value -> Manifest.isIn(value.body())).isPresent();
-        Optional<Value> value = isLarge ? readAgain(found.key()) : found.value();
+        Optional<Value> read = isLarge || found.result() == Result.TOO_LARGE ? readAgain(found.key()) : found.value();
+        smallValuesInARow = read.map(Export::isSmall).orElse(true) ? smallValuesInARow + 1 : 0;
+        Optional<Value> value = read.filter(each -> source.includes(found.key(), each));
         Optional<Manifest> manifest = value.flatMap(each -> Manifest.of(each.body()));
         if (manifest.isPresent()) {
             writeLarge(found.key(), value.orElseThrow(), manifest.get());

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
@@ -128,6 +131,54 @@ final class ExportTest {
         assertThat(shelf.gets.get()).isLessThanOrEqualTo(4);
     }
 
+    @ParameterizedTest
+    @CsvSource({"100, 64", "100000, 4"})
+    void readsFurtherAheadOnlyAmongSmallValues(int valueBytes, int readsAhead) throws IOException {
+        AtomicInteger listed = new AtomicInteger();
+        AtomicInteger written = new AtomicInteger();
+        IntSummaryStatistics ahead = new IntSummaryStatistics();
+        Shelf shelf = new Shelf() {
+            @Override
+            public KeyPage list(Slot slot, @Nullable Key after) {
+                ahead.accept(listed.get() - written.get());
+                return KeyPage.of(List.of(Key.of("k" + listed.incrementAndGet())), Set.of(), listed.get() < 400);
+            }
+
+            @Override
+            public Optional<Value> get(Key key) {
+                return Optional.of(valueOfLength(valueBytes));
+            }
+
+            @Override
+            public boolean includes(Key key, Value value) {
+                written.incrementAndGet();
+                return false;
+            }
+        };
+
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1)).isZero();
+        assertThat(ahead.getMax()).isEqualTo(readsAhead);
+    }
+
+    @Test
+    void readsAnUnexpectedlyLargeValueAgainWhenItsTurnComes() throws IOException {
+        Key large = Key.of("38-3");
+        Shelf shelf = new Shelf() {
+            @Override
+            public Optional<Value> get(Key key) {
+                return super.get(key).map(small -> key.equals(large) ? valueOfLength(100_000) : small);
+            }
+        };
+
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        assertThat(lines()).contains(new String(format.entry(large, valueOfLength(100_000)), UTF_8).strip());
+        assertThat(shelf.gets).hasValue(SLOTS * KEYS_OF_A_SLOT + 1);
+    }
+
+    private static Value valueOfLength(int bytes) {
+        return new Value(new Version(1, 2), new Body("a/b", Bytes.wrap(new byte[bytes])), null);
+    }
+
     private List<String> lines() {
         return out.toString(UTF_8).lines().toList();
     }
@@ -160,6 +211,11 @@ final class ExportTest {
         @Override
         public Optional<Value> getDamaged(Key key) {
             return get(key);
+        }
+
+        @Override
+        public boolean includes(Key key, Value value) {
+            return true;
         }
 
         @Override
