@@ -17,16 +17,21 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Impairs the loopback traffic between nodes until it is closed. Needs {@code ip}, {@code tc} and {@code nft}. */
 final class Network implements AutoCloseable {
 
     private static final int MTU = 1_500;
+    private static final double LINK_BYTES_PER_NANO = 0.0125;
+    private static final int PERCENT = 100;
+    private static final Pattern SENT = Pattern.compile("Sent (\\d+) bytes");
 
     private final List<Integer> ports;
     private final Deque<String> undo = new ArrayDeque<>();
     private final List<DatagramChannel> relays = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private long limitedNanos;
 
     /** The network between some peer ports. Refuses to change the network of a whole machine. */
     Network(List<Integer> ports) throws IOException {
@@ -57,6 +62,15 @@ final class Network implements AutoCloseable {
             run("tc qdisc add dev lo parent 1:" + i + " bfifo limit 150000");
             run("nft add rule ip benchmark out udp dport " + ports.get(i) + " meta priority set 1:" + i);
         }
+        limitedNanos = System.nanoTime();
+    }
+
+    /** The share of their capacity that the links have carried on average since {@link #limit}. */
+    double utilizationPercent() throws IOException {
+        Process tc = new ProcessBuilder("tc", "-s", "class", "show", "dev", "lo").start();
+        double bytes = SENT.matcher(tc.inputReader().readAllAsString()).results()
+                .mapToLong(sent -> Long.parseLong(sent.group(1))).average().orElseThrow();
+        return PERCENT * bytes / (LINK_BYTES_PER_NANO * (System.nanoTime() - limitedNanos));
     }
 
     /**

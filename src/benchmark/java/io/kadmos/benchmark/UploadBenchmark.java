@@ -29,7 +29,7 @@ public final class UploadBenchmark {
         new SplittableRandom().nextBytes(value);
     }
 
-    /** Takes the arguments {@code store}, {@code java}, {@code warm-up} and {@code seconds} of {@link LoadOptions}. */
+    /** Takes {@code store}, {@code java}, {@code warm-up}, {@code rounds} and {@code seconds} of {@link LoadOptions}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         for (LoadOptions options : LoadOptions.parse(arguments)) {
             try (Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java())) {
@@ -54,15 +54,24 @@ public final class UploadBenchmark {
             upload(Duration.ofSeconds(10)); // until the nodes have noticed the longer route
             measure("round trip of 10 ms");
         }
-        try (Network network = new Network(nodes.peerPorts())) {
-            network.splitBatches();
-            measure("device without offloads");
-            network.lose();
-            measure("the same with 1% loss");
-        }
+        measureLoss();
         try (Network network = new Network(nodes.peerPorts())) {
             network.limit();
             measure("links of 100 Mbit/s");
+            System.out.printf("| %s | use of those links, with headers | %.1f%% |%n", options.store(),
+                    network.utilizationPercent());
+        }
+    }
+
+    /** Alternates, because the JIT compiles the loss recovery only during the first rounds. */
+    private void measureLoss() throws IOException {
+        for (int round = 0; round < options.rounds(); round++) {
+            try (Network network = new Network(nodes.peerPorts())) {
+                network.splitBatches();
+                measure("device without offloads");
+                network.lose();
+                measure("the same with 1% loss");
+            }
         }
     }
 
