@@ -9,6 +9,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.SlotSpace;
+
 /** Fills a cluster, and repeats the requests that it rejects. */
 record BulkWriter(List<Integer> ports) {
 
@@ -18,10 +21,22 @@ record BulkWriter(List<Integer> ports) {
     private static final int VALUE_BYTES = 100;
     private static final int FIRST_ERROR = 300;
 
-    /** Writes small values as {@link Session} does. */
+    /** Writes small values. */
     void put(int count, IntFunction<String> keys) throws InterruptedException {
-        batches(count, i -> "{\"put\":\"" + keys.apply(i) + "\",\"text\":\""
-                + new String(Session.value(i, VALUE_BYTES), StandardCharsets.US_ASCII) + "\"}\n");
+        batches(count, i -> line(keys.apply(i), i));
+    }
+
+    /** Writes a range of the keys of {@link Session} slot by slot, as a restore does, which saves compaction work. */
+    void putBySlot(int from, int to) throws InterruptedException {
+        int[] keys = IntStream.range(from, to)
+                .mapToLong(i -> (long) SlotSpace.DEFAULT.slotOf(Key.of(Session.name(i)).id()).index() * to + i)
+                .sorted().mapToInt(position -> (int) (position % to)).toArray();
+        batches(keys.length, i -> line(Session.name(keys[i]), keys[i]));
+    }
+
+    private static String line(String key, int value) {
+        return "{\"put\":\"" + key + "\",\"text\":\""
+                + new String(Session.value(value, VALUE_BYTES), StandardCharsets.US_ASCII) + "\"}\n";
     }
 
     void delete(int count, IntFunction<String> keys) throws InterruptedException {

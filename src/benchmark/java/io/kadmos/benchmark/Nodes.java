@@ -53,7 +53,7 @@ final class Nodes implements AutoCloseable {
             }
             started.awaitReady();
         } catch (IOException | InterruptedException e) {
-            started.close();
+            started.killAll();
             throw e;
         }
         return started;

@@ -71,21 +71,25 @@ public final class ScaleBenchmark {
         }
     }
 
-    private void run(String step, Scanner numbers) throws IOException, InterruptedException {
+    private void run(String step, Scanner arguments) throws IOException, InterruptedException {
         BulkWriter writer = new BulkWriter(nodes.ports().subList(0, options.nodes()));
         switch (step) {
             case "fill" -> writer.put(options.keys(), Session::name);
-            case "fill-large" -> writer.upload(numbers.nextInt(), i -> "file-" + i, LARGE_BYTES);
+            case "fill-by-slot" -> writer.putBySlot(arguments.nextInt(), arguments.nextInt());
+            case "fill-large" -> writer.upload(arguments.nextInt(), i -> "file-" + i, LARGE_BYTES);
             case "fill-dense" -> fillFewSlots(writer);
             case "fill-folders" -> ListingBenchmark.fill(nodes);
-            case "folders" -> ListingBenchmark.measure(nodes, numbers.nextInt());
-            case "idle" -> idle(Duration.ofSeconds(numbers.nextInt()));
-            case "cpu" -> cpu(numbers.nextInt());
+            case "folders" -> ListingBenchmark.measure(nodes, arguments.nextInt());
+            case "idle" -> idle(Duration.ofSeconds(arguments.nextInt()));
+            case "cpu" -> cpu(arguments.nextInt());
             case "restart" -> withClients(this::restart);
             case "join" -> withClients(() -> JoinBenchmark.join(nodes, java));
             case "drain" -> withClients(() -> System.out.println("  " + Departure.of(nodes.ports().getLast())
                     + "; since the start: " + JoinBenchmark.pauses(nodes)));
-            case "list" -> withClients(() -> stream("/kv/?prefix=key-"));
+            case "list" -> {
+                String prefix = arguments.next();
+                withClients(() -> stream("/kv/?prefix=" + prefix));
+            }
             case "backup" -> withClients(() -> stream("/cluster/export"));
             case "evict" -> withClients(() -> evict(writer));
             default -> throw new IllegalArgumentException("unknown step: " + step);
