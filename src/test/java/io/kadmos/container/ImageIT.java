@@ -2,6 +2,7 @@ package io.kadmos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,8 @@ final class ImageIT {
 
     @Test
     void declaresANumericUserAndTheDataVolume() throws Exception {
-        var config = DockerClientFactory.instance().client().inspectImageCmd(KadmosImage.build()).exec().getConfig();
+        var image = DockerClientFactory.instance().client().inspectImageCmd(KadmosImage.build()).exec();
+        var config = Objects.requireNonNull(image.getConfig());
         assertThat(config.getUser()).as("Kubernetes cannot verify runAsNonRoot for a name").isEqualTo("10001:10001");
         assertThat(config.getVolumes()).containsOnlyKeys("/data");
     }
