@@ -173,7 +173,8 @@ final class Export {
         if (found.result() == Result.CORRUPT) {
             omit(found.key());
         }
-        boolean isLarge = found.value().filter(value -> Manifest.isIn(value.body())).isPresent();
+        boolean isLarge = found.value().filter(value -> Manifest.isIn(value.body()))
+                .filter(value -> source.includes(found.key(), value)).isPresent();
         Optional<Value> read = isLarge || found.result() == Result.TOO_LARGE ? readAgain(found.key()) : found.value();
         smallValuesInARow = read.map(Export::isSmall).orElse(true) ? smallValuesInARow + 1 : 0;
         Optional<Value> value = read.filter(each -> source.includes(found.key(), each));
