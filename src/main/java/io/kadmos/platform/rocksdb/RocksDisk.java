@@ -60,6 +60,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final ValueFiles files;
     private final DiskWriter writer;
     private final ExecutorService readers;
+    private final BatchReader batchReader;
     private final ExecutorService scanner = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().name("disk-scanner").factory());
     /** Keeps a late timer from taking a snapshot of a closed database. */
@@ -85,7 +86,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
         this.writer = DiskWriter.start(files, freeSpace, loop, listener);
         this.queueBytes = settings.queueBytes();
         this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
-        this.maintenance = new DiskMaintenance(store, writer, freeSpace);
+                this.batchReader = new BatchReader(store);
+this.maintenance = new DiskMaintenance(store, writer, freeSpace);
         maintenance.start();
     }
 
@@ -176,8 +178,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
                 known.put(i, edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
             }
         }
-        readers.execute(() -> {
-            List<Reading> readings = store.readAll(keys);
+        batchReader.read(keys, readings -> {
             known.forEach(readings::set);
             loop.execute(() -> callback.accept(readings));
         });
@@ -259,6 +260,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
         }
         scanner.close();
         readers.close();
+        batchReader.close();
         maintenance.close();
         if (writer.close(CLOSE_TIMEOUT)) {
             store.close();

@@ -295,7 +295,7 @@ final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * Reads several values into a mutable list. RocksDB's Java multiGet reports a corrupt block as an absent key, so
+     * Reads several values. RocksDB's Java multiGet reports a corrupt block as an absent key, so
      * every key that it does not find is read again individually.
      */
     List<Reading> readAll(List<byte[]> keys) {

@@ -10,10 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +101,43 @@ final class RocksDiskIT {
         }))).isEqualTo("a=1 b=2");
     }
 
+        @Test
+    void readsManyKeysInTheirOrderIncludingQueuedWrites() {
+        List<String> keys = IntStream.range(0, 333).mapToObj(String::valueOf).toList();
+
+        String read = opened(disk -> {
+            disk.write(keys.stream().map(key -> put(key, key)).toArray(Edit[]::new));
+            return disk.ask(reply -> {
+                disk.disk().write(List.of(delete("200")), () -> {});
+                disk.disk().getAll(keys.stream().map(DiskProbe::bytes).toList(),
+                        readings -> reply.accept(readings.stream().map(DiskProbe::text).toList().toString()));
+            });
+        });
+
+        assertThat(read).isEqualTo(keys.toString().replace("200", "absent"));
+    }
+
+    /** The listings are two million lookups, and the read is one. */
     @Test
+    void aReadFromTheDiskDoesNotQueueBehindListings() {
+        opened(disk -> {
+            disk.write(put("empty", "")); // an empty value is always confirmed by a reader thread
+            return "";
+        });
+        List<byte[]> page = Collections.nCopies(10_000, bytes("empty"));
+        AtomicInteger listed = new AtomicInteger();
+
+        String listedBefore = opened(disk -> disk.ask(reply -> {
+            for (int i = 0; i < 200; i++) {
+                disk.disk().getAll(page, _ -> listed.incrementAndGet());
+            }
+            disk.disk().get(bytes("empty"), _ -> reply.accept(listed.toString()));
+        }));
+
+        assertThat(listedBefore).asInt().isLessThan(190);
+    }
+
+@Test
     void reportsBatchesDurableInTheirOrder() {
         List<Integer> reported = new ArrayList<>();
         opened(disk -> disk.ask(reply -> {
