@@ -17,16 +17,35 @@ final class CongestionWindow {
     /** The share of the window that remains after a loss, as in CUBIC (RFC 9438 §4.6). */
     private static final double KEPT_ON_LOSS = 0.7;
 
-    private int parts = FIRST_PARTS;
+        /** Rare losses do not reduce the window below this size, because they are seldom caused by so few parts. */
+    private static final int SMALL_PARTS = 32;
+    /** Losses are rare while this many parts arrive for each one, which is the loss threshold of BBR version 2. */
+    private static final int PARTS_PER_RARE_LOSS = 50;
+    /** Random losses come in clusters, so this many in a row still count as rare after a time without any. */
+    private static final int MAX_RARE_LOSSES = 4;
+
+private int parts = FIRST_PARTS;
     private int slowStartEnd = Integer.MAX_VALUE;
     /** The parts that arrived since the window last grew, after slow start. */
     private int arrived;
+    /** A token bucket that arriving parts fill and lost parts empty. It is negative while losses are frequent. */
+    private int lossAllowance;
 
     int parts() {
         return parts;
     }
 
-    /** Called when a part that was sent with a full window is acknowledged. */
+        /** Called for every part that is acknowledged. */
+    void countArrival() {
+        lossAllowance = Math.min(lossAllowance + 1, MAX_RARE_LOSSES * PARTS_PER_RARE_LOSS);
+    }
+
+    /** Called for every part that is lost. */
+    void countLoss() {
+        lossAllowance = Math.max(lossAllowance, 0) - PARTS_PER_RARE_LOSS;
+    }
+
+/** Called when a part that was sent with a full window is acknowledged. */
     void grow() {
         arrived++;
         if (parts < slowStartEnd || arrived >= Math.min(parts, LARGE_PARTS)) {
@@ -37,7 +56,8 @@ final class CongestionWindow {
 
     /** Called on loss, once for all parts that were in flight together. */
     void reduce() {
-        parts = Math.max((int) (parts * KEPT_ON_LOSS), LEAST_PARTS);
+        int least = lossAllowance > 0 ? Math.min(parts, SMALL_PARTS) : LEAST_PARTS;
+        parts = Math.max((int) (parts * KEPT_ON_LOSS), least);
         slowStartEnd = parts;
         arrived = 0;
     }

@@ -80,6 +80,7 @@ final class Path {
      */
     void arrive(long number) {
         newest = Math.max(newest, number);
+        window.countArrival();
         if (full && number >= beyondReduction) {
             window.grow();
         }
@@ -116,6 +117,7 @@ final class Path {
      */
     void lose(long number, long timeoutNanos) {
         hasLost = true;
+        window.countLoss();
         if (number >= beyondReduction) {
             if (number > newest) {
                 window.halveBriefly();
