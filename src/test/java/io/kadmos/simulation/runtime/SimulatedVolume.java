@@ -20,13 +20,19 @@ public final class SimulatedVolume {
     private boolean isAboveWatermark;
     private long excessBytes;
     private int refusedWrites;
+    private int reportedScale = 1;
 
     /** Shrinks the volume, so that this many bytes remain below the watermark. The number may be negative. */
     public void leaveFree(long bytes) {
         watermark = usedBytes + bytes;
     }
 
-    /** Removes all limits. */
+        /** Reports each used byte as this many, to stand in for more data than a simulation can hold. */
+    public void scaleUsedBytes(int factor) {
+        reportedScale = factor;
+    }
+
+/** Removes all limits. */
     public void enlarge() {
         watermark = UNLIMITED;
         isAboveWatermark = false;
@@ -69,7 +75,8 @@ public final class SimulatedVolume {
     }
 
     public Disk.Usage usage() {
-        return new Disk.Usage(usedBytes, 0, isAboveWatermark ? -excessBytes : watermark - usedBytes, false);
+        return new Disk.Usage(usedBytes * reportedScale, 0, isAboveWatermark ? -excessBytes : watermark - usedBytes,
+                false);
     }
 
     private static long size(RowName name, byte @Nullable [] value) {

@@ -227,7 +227,8 @@ public final class Rebalancing {
 
     /** In a long move, every slot becomes due on all its members. Different orders keep them from competing. */
     private List<List<Slot>> batches(SlotReconfiguration change, List<Slot> slots) {
-        List<List<Slot>> batches = SlotReconfiguration.batches(slots, context.rows()::count);
+        List<List<Slot>> batches = SlotReconfiguration.batches(slots, context.rows()::count,
+                context.rows().averageBytes());
         if (!isNearest(change)) {
             Collections.shuffle(batches, context.random());
         }
@@ -263,7 +264,7 @@ public final class Rebalancing {
                         _ -> new ArrayList<>()).add(slot);
             }
         }
-        undecided.forEach((change, slots) -> SlotReconfiguration.batches(slots, _ -> 0)
+        undecided.forEach((change, slots) -> SlotReconfiguration.batches(slots, _ -> 0, 0)
                 .forEach(batch -> waiting.addFirst(new Batch.Undecided(change.of(batch)))));
         next();
     }

@@ -21,6 +21,8 @@ record SlotReconfiguration(List<Slot> slots, List<Member> present, List<Member> 
     static final int MAX_SLOTS = 64;
     /** The maximum number of rows in a batch of several slots, because they also pause while their rows are listed. */
     static final int MAX_ROWS = 2_048;
+    /** The same for bytes. No slot moves until its batch is copied, so a long batch would look like a stalled one. */
+    private static final long MAX_BYTES = 64 << 20;
 
     SlotReconfiguration {
         slots = List.copyOf(slots);
@@ -29,13 +31,14 @@ record SlotReconfiguration(List<Slot> slots, List<Member> present, List<Member> 
         staying = Set.copyOf(staying);
     }
 
-    /** Divides slots into batches, in their order. */
-    static List<List<Slot>> batches(List<Slot> slots, ToIntFunction<Slot> rows) {
+    /** Divides slots into batches, in their order, given the average size of a row. */
+    static List<List<Slot>> batches(List<Slot> slots, ToIntFunction<Slot> rows, long rowBytes) {
+        long maxRows = Math.min(MAX_ROWS, MAX_BYTES / Math.max(1, rowBytes));
         List<List<Slot>> batches = new ArrayList<>();
         long inLast = 0;
         for (Slot slot : slots) {
             inLast += rows.applyAsInt(slot);
-            if (batches.isEmpty() || batches.getLast().size() == MAX_SLOTS || inLast > MAX_ROWS) {
+            if (batches.isEmpty() || batches.getLast().size() == MAX_SLOTS || inLast > maxRows) {
                 batches.add(new ArrayList<>());
                 inLast = rows.applyAsInt(slot);
             }
