@@ -3,12 +3,13 @@ package io.kadmos.dht.slot.placement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Member;
@@ -36,14 +37,19 @@ public final class Targets {
     /** A node and the slots that it has taken so far, nearest first. */
     private static final class Holder {
         private final Member member;
-        private final String zone;
+                /** By slot index: how many members are in this node's zone. The nodes of a zone share the array. */
+        private final int[] inZone;
+        /** By slot index. */
+        private final boolean[] holds;
+
         private final int bound;
         private final int home;
         private final List<Integer> slots = new ArrayList<>();
 
-        private Holder(Member member, Shares shares) {
+        private Holder(Member member, Shares shares, Map<String, int[]> zones) {
             this.member = member;
-            this.zone = shares.zone(member);
+            this.inZone = zones.computeIfAbsent(shares.zone(member), _ -> new int[shares.space().count()]);
+            this.holds = new boolean[shares.space().count()];
             this.bound = shares.bound(member);
             this.home = shares.space().slotOf(member.node()).index();
         }
@@ -60,14 +66,15 @@ public final class Targets {
     public Targets(Shares shares) {
         this.shares = shares;
         SlotSpace space = shares.space();
-        nodes = shares.members().stream()
+                Map<String, int[]> zones = new HashMap<>();
+nodes = shares.members().stream()
                 .sorted(Comparator.comparing(member -> space.point(space.slotOf(member.node()))
                         .distanceTo(member.node())))
-                .map(member -> new Holder(member, shares)).toList();
+                .map(member -> new Holder(member, shares, zones)).toList();
         IntStream.range(0, space.count()).forEach(_ -> holders.add(new ArrayList<>(shares.copies())));
         for (int distance = 0; distance < space.count(); distance++) {
             for (Holder node : nodes) {
-                if (node.hasCapacity() && fits(node, holders.get(node.home ^ distance))) {
+                if (node.hasCapacity() && fits(node, node.home ^ distance)) {
                     take(node, node.home ^ distance);
                 }
             }
@@ -95,20 +102,23 @@ public final class Targets {
                 .sorted(Comparator.comparing(Member::node, shares.space().point(slot).nearestFirst())).toList();
     }
 
-    private boolean fits(Holder node, List<Holder> others) {
-        if (others.size() >= shares.copies() || others.contains(node)) {
-            return false;
-        }
-        int inZone = 0;
-        for (Holder other : others) {
-            inZone += other.zone.equals(node.zone) ? 1 : 0;
-        }
-        return inZone < shares.zoneLimit();
+        private boolean fits(Holder node, int slot) {
+        return holders.get(slot).size() < shares.copies() && !node.holds[slot]
+                && node.inZone[slot] < shares.zoneLimit();
     }
 
     private void take(Holder node, int slot) {
         holders.get(slot).add(node);
-        node.slots.add(slot);
+                node.slots.add(slot);
+        node.holds[slot] = true;
+        node.inZone[slot]++;
+    }
+
+    private void giveUp(Holder node, int slot) {
+        holders.get(slot).remove(node);
+        node.slots.remove(node.slots.lastIndexOf(slot));
+        node.holds[slot] = false;
+        node.inZone[slot]--;
     }
 
     /**
@@ -118,7 +128,7 @@ public final class Targets {
      * fair shares are a fractional solution of that network, so a chain always exists.
      */
     private void complete(int slot) {
-        Queue<Offer> offers = nodes.stream().filter(node -> fits(node, holders.get(slot)))
+        Queue<Offer> offers = nodes.stream().filter(node -> fits(node, slot))
                 .sorted(Comparator.comparingInt(node -> node.home ^ slot)).map(node -> new Offer(node, slot, null))
                 .collect(Collectors.toCollection(ArrayDeque::new));
         List<Holder> unreached = new ArrayList<>(nodes);
@@ -126,31 +136,50 @@ public final class Targets {
         List<Holder> heirs = nodes.stream().filter(Holder::hasCapacity).toList();
         while (true) {
             Offer offer = offers.remove();
-            Optional<Offer> last = offer.to.hasCapacity() ? Optional.of(offer) : passedOn(offer, heirs).findFirst();
+                        Optional<Offer> last = offer.to.hasCapacity()
+                    ? Optional.of(offer)
+                    : passedOn(offer, heirs, 1).stream().findFirst();
             if (last.isPresent()) {
                 accept(last.get());
                 return;
             }
-            passedOn(offer, List.copyOf(unreached)).toList().stream().filter(next -> unreached.remove(next.to))
-                    .forEach(offers::add);
+                        for (Offer next : passedOn(offer, unreached, unreached.size())) {
+                unreached.remove(next.to);
+                offers.add(next);
+            }
         }
     }
 
-    /** The ways in which the recipient of an offer can pass a slot to one of these nodes, farthest slot first. */
-    private Stream<Offer> passedOn(Offer offer, List<Holder> recipients) {
-        return offer.to.slots.reversed().stream().flatMap(slot -> {
-            List<Holder> rest = new ArrayList<>(holders.get(slot));
-            rest.remove(offer.to);
-            return recipients.stream().filter(node -> !node.equals(offer.to) && fits(node, rest))
-                    .map(node -> new Offer(node, slot, offer));
-        });
+        /**
+     * The farthest slot that the recipient of an offer can pass to each of these nodes, farthest first. Stops when it
+     * has found enough. A small cluster may examine a million slots here, so the loop allocates nothing.
+     */
+    private List<Offer> passedOn(Offer offer, List<Holder> recipients, int enough) {
+        List<Offer> found = new ArrayList<>();
+        List<Holder> open = new ArrayList<>(recipients);
+        open.remove(offer.to);
+        for (int i = offer.to.slots.size() - 1; i >= 0 && found.size() < enough; i--) {
+            int slot = offer.to.slots.get(i);
+            int next = 0;
+            while (next < open.size()) {
+                if (mayReplace(open.get(next), offer.to, slot)) {
+                    found.add(new Offer(open.remove(next), slot, offer));
+                } else {
+                    next++;
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean mayReplace(Holder node, Holder leaving, int slot) {
+        return !node.holds[slot] && (node.inZone == leaving.inZone || node.inZone[slot] < shares.zoneLimit());
     }
 
     private void accept(Offer offer) {
         Offer cause = offer.cause;
         if (cause != null) {
-            holders.get(offer.slot).remove(cause.to);
-            cause.to.slots.remove(Integer.valueOf(offer.slot));
+            giveUp(cause.to, offer.slot);
             accept(cause);
         }
         take(offer.to, offer.slot);

@@ -2,6 +2,8 @@ package io.kadmos.dht.slot.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -110,7 +112,18 @@ class TargetsTest {
                 .hashCode()).isEqualTo(-264255185);
     }
 
-    private static double joinCost(String cluster, int nodes, int zones) {
+        /** Three of these nodes reach their bounds, so hundreds of slots are passed on while the event loop waits. */
+    @Test
+    void passingSlotsOnIsCheap() {
+        var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = thread.getCurrentThreadAllocatedBytes();
+
+        targets("c1", 4, 0);
+
+        assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(30 << 20);
+    }
+
+private static double joinCost(String cluster, int nodes, int zones) {
         List<List<Member>> before = placed(targets(cluster, nodes, zones));
         Targets grown = targets(cluster, nodes + 1, zones);
         List<List<Member>> after = placed(grown);
