@@ -20,6 +20,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.Scenario;
 
@@ -45,7 +46,29 @@ class ManyRowsTest {
                         i -> scenario.cluster().members(Key.of("key-" + i)).contains(scenario.machine(3))).count());
     }
 
-    @Test
+        @Test
+    void theRepairOfOneRowPerSlotLeavesDiskTimeForClients() {
+        write(32 * 600, i -> "key-" + i, PUT);
+        Machine away = scenario.machine(2);
+        away.crash();
+        write(100, i -> "missed-" + i, PUT);
+        scenario.pass(Scenario.TIMEOUT);
+        slowDownScans();
+        scenario.cluster().boot(away);
+
+        long mostScans = 0;
+        for (int step = 0; step < 40; step++) {
+            long before = away.disk().rangesRead();
+            scenario.pass(Duration.ofMillis(500));
+            mostScans = Math.max(mostScans, away.disk().rangesRead() - before);
+        }
+
+        assertThat(ROW_COST.multipliedBy(mostScans * 128)).isLessThan(Duration.ofMillis(400));
+        assertThat(IntStream.range(0, 100))
+                .allMatch(i -> scenario.cluster().durable(away, Key.of("missed-" + i)).isPresent());
+    }
+
+@Test
     void oneRequestForOneKeyPassesThousandsOfDeletedKeys() {
         write(10_001, i -> "queue/" + (100_000 + i), PUT);
         write(10_000, i -> "queue/" + (100_000 + i), new Effect.Delete());

@@ -81,9 +81,10 @@ final class OldTombstones {
             Runnable ended) {
         rows.list(where.slot(), after, Response.Rows.MAX_ROWS, found -> {
             Listing listing = found.orElse(Listing.NOTHING);
-            listing.items().stream().filter(item -> isUpTo(item.key(), last) && isChosen.test(item.key()))
-                    .filter(item -> isForgettable(where, item.header())).forEach(item -> forget(where, item.key()));
-            if (listing.more() && isUpTo(listing.last(), last)) {
+            listing.items().stream().filter(item -> isForgettable(where, item.header()))
+                    .filter(item -> isUpTo(item.key(), last) && isChosen.test(item.key()))
+                    .forEach(item -> forget(where, item.key()));
+            if (listing.more() && (last == null || Key.BY_ID.compare(listing.last(), last) < 0)) {
                 forgetBehind(where, listing.last(), last, isChosen, ended);
             } else {
                 ended.run();

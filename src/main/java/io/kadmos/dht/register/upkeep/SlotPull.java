@@ -2,6 +2,7 @@ package io.kadmos.dht.register.upkeep;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -40,6 +41,13 @@ final class SlotPull {
     static final Call CALL = Call.within(Duration.ofSeconds(5));
     /** More recent records are probably still in flight to this replica, so the pull skips them. */
     private static final Duration YOUTH = Duration.ofSeconds(2);
+    /**
+     * The pause between two pages, as a multiple of the time that the local scan took. One missed write makes all
+     * members list the whole slot, and about a dozen pulls share a disk. Without pauses they would slow the replica
+     * down, and it would miss further writes.
+     */
+    private static final int PAUSE_PER_SCAN = 32;
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     private final ReplicaContext replica;
     private final PreferredMembers members;
@@ -50,6 +58,7 @@ final class SlotPull {
     private final SlotEpoch where;
     private final OldTombstones tombstones;
     private Runnable done = () -> {};
+    private Duration pause = Duration.ZERO;
 
     SlotPull(ReplicaContext replica, RegisterClient registers, MissingRows missing, Member source, SlotEpoch where) {
         this.replica = replica;
@@ -81,7 +90,9 @@ final class SlotPull {
 
     /** One scan finds the rows that are equal here. Loading them all would evict clients' rows from the cache. */
     private void pullDiffering(@Nullable Key after, List<RowDigest> theirs, @Nullable Key next) {
-        replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
+                Duration began = loop.uptime();
+replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
+            pause = Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_SCAN), LONGEST_PAUSE));
             Queue<RowDigest> differing = new ArrayDeque<>(theirs);
             ours.ifPresent(listing -> differing.removeAll(new HashSet<>(RepairServer.rows(listing).rows())));
             pull(differing, next);
@@ -93,7 +104,7 @@ final class SlotPull {
         if (row != null) {
             pull(row, () -> loop.execute(() -> pull(rows, next)));
         } else if (next != null) {
-            pullBehind(next);
+                        loop.schedule(pause, () -> pullBehind(next));
         } else {
             done.run();
         }

@@ -20,7 +20,7 @@ public final class TombstoneCollection {
 
     /**
      * After {@code renew-after}, one tombstone in this many rows justifies a new epoch. A new epoch pauses the slot,
-     * and the next read of each of its keys rewrites the record (protocol.md R9).
+     * and a read of a key that was not written since needs all members (protocol.md R9).
      */
     private static final int ROWS_PER_TOMBSTONE = 4;
     /** The approximate disk space of a tombstone and its index entry. */
