@@ -49,8 +49,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
     /** Threads for reads that miss the memory: enough to keep a disk busy, few enough for a small container. */
     private static final int READERS = 2;
-    /** Bounds the values that wait for a busy loop: two for each reading thread. */
-    private static final int MAX_HANDED_OVER = 2 * READERS;
+    /** Bounds the values that wait for a busy loop. Each reading thread may hold one more. */
+    private static final int MAX_HANDED_OVER_BYTES = 3 << 20;
     /** With a larger overlay, scans wait for the writer. That paces the tasks that alternately scan and write. */
     private static final int MAX_SCANNED_OVERLAY = 2_048;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -68,8 +68,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final DiskMaintenance maintenance;
     private final FreeSpaceMonitor freeSpace;
     private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
-    /** Values that were read and that the loop has not taken yet. */
-    private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
+    /** The bytes that were read and that the loop has not taken yet. */
+    private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER_BYTES);
     private final long queueBytes;
     private final boolean allowsValueFiles;
     private IntConsumer raiseDirectoryFormat = _ -> {};
@@ -156,10 +156,11 @@ this.maintenance = new DiskMaintenance(store, writer, freeSpace);
             return;
         }
         store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
-            handedOver.acquireUninterruptibly();
-            Reading reading = files.read(key);
+                        Reading reading = files.read(key);
+            int bytes = reading instanceof Reading.Found(var value) ? Math.min(value.length, MAX_HANDED_OVER_BYTES) : 0;
+            handedOver.acquireUninterruptibly(bytes);
             loop.execute(() -> {
-                handedOver.release();
+                handedOver.release(bytes);
                 callback.accept(reading);
             });
         }));

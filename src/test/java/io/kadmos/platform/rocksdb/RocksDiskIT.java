@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -28,6 +32,7 @@ import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
+import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.platform.net.VertxEventLoop;
 
@@ -117,7 +122,25 @@ final class RocksDiskIT {
         assertThat(read).isEqualTo(keys.toString().replace("200", "absent"));
     }
 
-    /** The listings are two million lookups, and the read is one. */
+        @Test
+    void keepsReadingSmallValuesWhileTheLoopIsBusy() throws InterruptedException {
+        opened(disk -> {
+            disk.write(put("empty", ""));
+            return "";
+        });
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+        EventLoop busy = (EventLoop) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{EventLoop.class}, (_, _, arguments) -> tasks.add((Runnable) arguments[0]));
+        RocksDisk disk = RocksDisk.open(directory, SETTINGS, busy, reason -> {});
+
+        for (int i = 0; i < 100; i++) {
+            disk.get(bytes("empty"), _ -> {});
+            assertThat(tasks.poll(1, TimeUnit.MINUTES)).as("result %d", i).isNotNull();
+        }
+        disk.close(); // not after a failure, because it would wait for the blocked readers
+    }
+
+/** The listings are two million lookups, and the read is one. */
     @Test
     void aReadFromTheDiskDoesNotQueueBehindListings() {
         opened(disk -> {
