@@ -17,14 +17,14 @@ final class CongestionWindow {
     /** The share of the window that remains after a loss, as in CUBIC (RFC 9438 §4.6). */
     private static final double KEPT_ON_LOSS = 0.7;
 
-        /** Rare losses do not reduce the window below this size, because they are seldom caused by so few parts. */
+    /** Rare losses do not reduce the window below this size, because they are seldom caused by so few parts. */
     private static final int SMALL_PARTS = 32;
     /** Losses are rare while this many parts arrive for each one, which is the loss threshold of BBR version 2. */
     private static final int PARTS_PER_RARE_LOSS = 50;
     /** Random losses come in clusters, so this many in a row still count as rare after a time without any. */
     private static final int MAX_RARE_LOSSES = 4;
 
-private int parts = FIRST_PARTS;
+    private int parts = FIRST_PARTS;
     private int slowStartEnd = Integer.MAX_VALUE;
     /** The parts that arrived since the window last grew, after slow start. */
     private int arrived;
@@ -35,7 +35,7 @@ private int parts = FIRST_PARTS;
         return parts;
     }
 
-        /** Called for every part that is acknowledged. */
+    /** Called for every part that is acknowledged. */
     void countArrival() {
         lossAllowance = Math.min(lossAllowance + 1, MAX_RARE_LOSSES * PARTS_PER_RARE_LOSS);
     }
@@ -45,7 +45,7 @@ private int parts = FIRST_PARTS;
         lossAllowance = Math.max(lossAllowance, 0) - PARTS_PER_RARE_LOSS;
     }
 
-/** Called when a part that was sent with a full window is acknowledged. */
+    /** Called when a part that was sent with a full window is acknowledged. */
     void grow() {
         arrived++;
         if (parts < slowStartEnd || arrived >= Math.min(parts, LARGE_PARTS)) {

@@ -316,12 +316,12 @@ public final class Rows {
         return digests.rows() - digests.tombstones();
     }
 
-        /** The disk space per row, including its value. */
+    /** The disk space per row, including its value. */
     public long averageBytes() {
         return disk.usage().usedBytes() / Math.max(1, digests.rows());
     }
 
-/** The number of tombstones in all slots. */
+    /** The number of tombstones in all slots. */
     public long tombstones() {
         return digests.tombstones();
     }

@@ -16,7 +16,7 @@ import io.kadmos.dht.runtime.Disk.Reading;
  */
 final class BatchReader implements AutoCloseable {
 
-        private static final int THREADS = 4;
+    private static final int THREADS = 4;
     /** Fewer keys are not worth waking another thread for. */
     private static final int MIN_SHARE = 32;
 

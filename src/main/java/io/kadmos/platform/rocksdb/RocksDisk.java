@@ -86,8 +86,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
         this.writer = DiskWriter.start(files, freeSpace, loop, listener);
         this.queueBytes = settings.queueBytes();
         this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
-                this.batchReader = new BatchReader(store);
-this.maintenance = new DiskMaintenance(store, writer, freeSpace);
+        this.batchReader = new BatchReader(store);
+        this.maintenance = new DiskMaintenance(store, writer, freeSpace);
         maintenance.start();
     }
 
@@ -156,7 +156,7 @@ this.maintenance = new DiskMaintenance(store, writer, freeSpace);
             return;
         }
         store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
-                        Reading reading = files.read(key);
+            Reading reading = files.read(key);
             int bytes = reading instanceof Reading.Found(var value) ? Math.min(value.length, MAX_HANDED_OVER_BYTES) : 0;
             handedOver.acquireUninterruptibly(bytes);
             loop.execute(() -> {

@@ -59,10 +59,10 @@ final class RocksStore implements AutoCloseable {
     private static final double FILTER_BITS_PER_KEY = 10;
     /** Limits the memory for open tables. Far above the number of tables that accumulate before compaction. */
     private static final int MAX_OPEN_FILES = 256;
-        /** The part of the cache for indexes, filters and blocks that were read twice, which a scan does not evict. */
+    /** The part of the cache for indexes, filters and blocks that were read twice, which a scan does not evict. */
     private static final double PROTECTED_CACHE_SHARE = 0.9;
     private static final int AUTOMATIC_SHARDS = -1;
-private static final long LOG_FILE_BYTES = 1 << 20;
+    private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int LOG_FILES = 2;
     private static final int ENTRY_OVERHEAD_BYTES = 16;
     /** The write-ahead log of the memtables, plus one memtable being flushed. */

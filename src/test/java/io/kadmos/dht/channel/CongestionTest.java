@@ -41,7 +41,7 @@ class CongestionTest {
         assertThat(megabitsPerSecond(narrow(seed).lossRate(0.02))).as("seed %d", seed).isGreaterThan(clean / 4);
     }
 
-        @ParameterizedTest
+    @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void keepsNineTenthsOfItsRateWhereOnePercentIsLost(long seed) {
         double clean = megabitsPerSecond(narrow(seed));
@@ -49,7 +49,7 @@ class CongestionTest {
         assertThat(megabitsPerSecond(narrow(seed).lossRate(0.01))).as("seed %d", seed).isGreaterThan(0.9 * clean);
     }
 
-/** On these paths, a datagram is overtaken by up to 5 and up to 20 other datagrams, respectively. */
+    /** On these paths, a datagram is overtaken by up to 5 and up to 20 other datagrams, respectively. */
     @ParameterizedTest
     @ValueSource(ints = {500, 2_000})
     void isNotSlowedDownByReordering(int spreadMicros) {

@@ -106,7 +106,7 @@ final class RocksDiskIT {
         }))).isEqualTo("a=1 b=2");
     }
 
-        @Test
+    @Test
     void readsManyKeysInTheirOrderIncludingQueuedWrites() {
         List<String> keys = IntStream.range(0, 333).mapToObj(String::valueOf).toList();
 
@@ -122,7 +122,7 @@ final class RocksDiskIT {
         assertThat(read).isEqualTo(keys.toString().replace("200", "absent"));
     }
 
-        @Test
+    @Test
     void keepsReadingSmallValuesWhileTheLoopIsBusy() throws InterruptedException {
         opened(disk -> {
             disk.write(put("empty", ""));
@@ -140,7 +140,7 @@ final class RocksDiskIT {
         disk.close(); // not after a failure, because it would wait for the blocked readers
     }
 
-/** The listings are two million lookups, and the read is one. */
+    /** The listings are two million lookups, and the read is one. */
     @Test
     void aReadFromTheDiskDoesNotQueueBehindListings() {
         opened(disk -> {
@@ -160,7 +160,7 @@ final class RocksDiskIT {
         assertThat(listedBefore).asInt().isLessThan(190);
     }
 
-@Test
+    @Test
     void reportsBatchesDurableInTheirOrder() {
         List<Integer> reported = new ArrayList<>();
         opened(disk -> disk.ask(reply -> {

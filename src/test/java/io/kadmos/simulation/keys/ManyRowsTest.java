@@ -46,7 +46,7 @@ class ManyRowsTest {
                         i -> scenario.cluster().members(Key.of("key-" + i)).contains(scenario.machine(3))).count());
     }
 
-        @Test
+    @Test
     void theRepairOfOneRowPerSlotLeavesDiskTimeForClients() {
         write(32 * 600, i -> "key-" + i, PUT);
         Machine away = scenario.machine(2);
@@ -68,7 +68,7 @@ class ManyRowsTest {
                 .allMatch(i -> scenario.cluster().durable(away, Key.of("missed-" + i)).isPresent());
     }
 
-@Test
+    @Test
     void oneRequestForOneKeyPassesThousandsOfDeletedKeys() {
         write(10_001, i -> "queue/" + (100_000 + i), PUT);
         write(10_000, i -> "queue/" + (100_000 + i), new Effect.Delete());

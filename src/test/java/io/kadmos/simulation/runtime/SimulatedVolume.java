@@ -27,12 +27,12 @@ public final class SimulatedVolume {
         watermark = usedBytes + bytes;
     }
 
-        /** Reports each used byte as this many, to stand in for more data than a simulation can hold. */
+    /** Reports each used byte as this many, to stand in for more data than a simulation can hold. */
     public void scaleUsedBytes(int factor) {
         reportedScale = factor;
     }
 
-/** Removes all limits. */
+    /** Removes all limits. */
     public void enlarge() {
         watermark = UNLIMITED;
         isAboveWatermark = false;

@@ -90,8 +90,8 @@ final class SlotPull {
 
     /** One scan finds the rows that are equal here. Loading them all would evict clients' rows from the cache. */
     private void pullDiffering(@Nullable Key after, List<RowDigest> theirs, @Nullable Key next) {
-                Duration began = loop.uptime();
-replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
+        Duration began = loop.uptime();
+        replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
             pause = Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_SCAN), LONGEST_PAUSE));
             Queue<RowDigest> differing = new ArrayDeque<>(theirs);
             ours.ifPresent(listing -> differing.removeAll(new HashSet<>(RepairServer.rows(listing).rows())));
@@ -104,7 +104,7 @@ replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
         if (row != null) {
             pull(row, () -> loop.execute(() -> pull(rows, next)));
         } else if (next != null) {
-                        loop.schedule(pause, () -> pullBehind(next));
+            loop.schedule(pause, () -> pullBehind(next));
         } else {
             done.run();
         }

@@ -37,18 +37,19 @@ public final class Targets {
     /** A node and the slots that it has taken so far, nearest first. */
     private static final class Holder {
         private final Member member;
-                /** By slot index: how many members are in this node's zone. The nodes of a zone share the array. */
+        private final String zone;
+        /** By slot index: how many members are in this node's zone. The nodes of a zone share the array. */
         private final int[] inZone;
         /** By slot index. */
         private final boolean[] holds;
-
         private final int bound;
         private final int home;
         private final List<Integer> slots = new ArrayList<>();
 
         private Holder(Member member, Shares shares, Map<String, int[]> zones) {
             this.member = member;
-            this.inZone = zones.computeIfAbsent(shares.zone(member), _ -> new int[shares.space().count()]);
+            this.zone = shares.zone(member);
+            this.inZone = zones.computeIfAbsent(zone, _ -> new int[shares.space().count()]);
             this.holds = new boolean[shares.space().count()];
             this.bound = shares.bound(member);
             this.home = shares.space().slotOf(member.node()).index();
@@ -66,8 +67,8 @@ public final class Targets {
     public Targets(Shares shares) {
         this.shares = shares;
         SlotSpace space = shares.space();
-                Map<String, int[]> zones = new HashMap<>();
-nodes = shares.members().stream()
+        Map<String, int[]> zones = new HashMap<>();
+        nodes = shares.members().stream()
                 .sorted(Comparator.comparing(member -> space.point(space.slotOf(member.node()))
                         .distanceTo(member.node())))
                 .map(member -> new Holder(member, shares, zones)).toList();
@@ -102,21 +103,21 @@ nodes = shares.members().stream()
                 .sorted(Comparator.comparing(Member::node, shares.space().point(slot).nearestFirst())).toList();
     }
 
-        private boolean fits(Holder node, int slot) {
+    private boolean fits(Holder node, int slot) {
         return holders.get(slot).size() < shares.copies() && !node.holds[slot]
                 && node.inZone[slot] < shares.zoneLimit();
     }
 
     private void take(Holder node, int slot) {
         holders.get(slot).add(node);
-                node.slots.add(slot);
+        node.slots.add(slot);
         node.holds[slot] = true;
         node.inZone[slot]++;
     }
 
     private void giveUp(Holder node, int slot) {
         holders.get(slot).remove(node);
-        node.slots.remove(node.slots.lastIndexOf(slot));
+        node.slots.remove(/* index */ node.slots.lastIndexOf(slot));
         node.holds[slot] = false;
         node.inZone[slot]--;
     }
@@ -136,21 +137,21 @@ nodes = shares.members().stream()
         List<Holder> heirs = nodes.stream().filter(Holder::hasCapacity).toList();
         while (true) {
             Offer offer = offers.remove();
-                        Optional<Offer> last = offer.to.hasCapacity()
+            Optional<Offer> last = offer.to.hasCapacity()
                     ? Optional.of(offer)
                     : passedOn(offer, heirs, 1).stream().findFirst();
             if (last.isPresent()) {
                 accept(last.get());
                 return;
             }
-                        for (Offer next : passedOn(offer, unreached, unreached.size())) {
+            for (Offer next : passedOn(offer, unreached, unreached.size())) {
                 unreached.remove(next.to);
                 offers.add(next);
             }
         }
     }
 
-        /**
+    /**
      * The farthest slot that the recipient of an offer can pass to each of these nodes, farthest first. Stops when it
      * has found enough. A small cluster may examine a million slots here, so the loop allocates nothing.
      */
@@ -173,7 +174,7 @@ nodes = shares.members().stream()
     }
 
     private boolean mayReplace(Holder node, Holder leaving, int slot) {
-        return !node.holds[slot] && (node.inZone == leaving.inZone || node.inZone[slot] < shares.zoneLimit());
+        return !node.holds[slot] && (node.zone.equals(leaving.zone) || node.inZone[slot] < shares.zoneLimit());
     }
 
     private void accept(Offer offer) {

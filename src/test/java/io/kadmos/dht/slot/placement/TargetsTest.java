@@ -112,7 +112,7 @@ class TargetsTest {
                 .hashCode()).isEqualTo(-264255185);
     }
 
-        /** Three of these nodes reach their bounds, so hundreds of slots are passed on while the event loop waits. */
+    /** Three of these nodes reach their bounds, so hundreds of slots are passed on while the event loop waits. */
     @Test
     void passingSlotsOnIsCheap() {
         var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -123,7 +123,7 @@ class TargetsTest {
         assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(30 << 20);
     }
 
-private static double joinCost(String cluster, int nodes, int zones) {
+    private static double joinCost(String cluster, int nodes, int zones) {
         List<List<Member>> before = placed(targets(cluster, nodes, zones));
         Targets grown = targets(cluster, nodes + 1, zones);
         List<List<Member>> after = placed(grown);
