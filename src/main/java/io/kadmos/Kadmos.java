@@ -10,6 +10,7 @@ import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
 import io.kadmos.config.wiring.LocalCluster;
 import io.kadmos.platform.files.PrivateFiles;
+import io.kadmos.platform.process.CompilerPriority;
 import io.kadmos.platform.process.FatalErrorHandler;
 import io.kadmos.platform.process.NativeHeap;
 
@@ -50,6 +51,7 @@ public class Kadmos {
 
     private static void prepare() {
         FatalErrorHandler.install();
+        CompilerPriority.lower();
         shortenDnsCache();
         // Spring Boot's background thread would initialize libraries that a node does not use.
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");

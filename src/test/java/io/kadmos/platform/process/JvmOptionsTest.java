@@ -12,12 +12,13 @@ final class JvmOptionsTest {
 
     /** The JVM turns adapter caching on when it creates a cache, unless the command line turns it off. */
     @Test
-    void noCacheHoldsMachineCode() throws Exception {
+    void noCacheHoldsMachineCodeAndAllCompilerThreadsStartAtOnce() throws Exception {
         Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@src/main/jvm.options", "-XX:+PrintFlagsFinal", "-version").redirectErrorStream(true).start();
 
         assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .containsPattern("AOTAdapterCaching += false .*command line");
+                .containsPattern("AOTAdapterCaching += false .*command line")
+                .containsPattern("UseDynamicNumberOfCompilerThreads += false");
         assertThat(Files.readString(Path.of("src/main/docker/train.sh"))).contains("-XX:-AOTAdapterCaching");
     }
 }
