@@ -43,30 +43,23 @@ public final class ColdBenchmark {
     private record Round(double readySeconds, Result burst, Result first, double microsAfterwards) {}
 
     /**
-     * Takes the arguments {@code store}, {@code nodes}, {@code java}, {@code seconds}, {@code rounds} and
-     * {@code reference} of {@link LoadOptions}.
+     * Takes the arguments {@code store}, {@code nodes}, {@code java}, {@code seconds} and {@code rounds} of
+     * {@link LoadOptions}.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<LoadOptions> clusters = LoadOptions.parse(arguments);
         LoadOptions common = clusters.getFirst();
         Map<LoadOptions, List<Round>> rounds = new LinkedHashMap<>();
-        List<Double> references = new ArrayList<>();
         for (int round = 0; round < common.rounds(); round++) {
             for (LoadOptions options : clusters) {
                 Round measured = measure(options);
                 System.out.println(options.name() + ": " + measured);
                 rounds.computeIfAbsent(options, _ -> new ArrayList<>()).add(measured);
             }
-            if (!common.reference().isEmpty()) {
-                references.add(ReferenceApplication.secondsToStart(common.reference()));
-            }
         }
         System.out.println("| cluster | ready s | burst s | first writes s | CPU µs/write afterwards"
                 + " | failed tries / writes |\n|---|---:|---:|---:|---:|---:|");
         rounds.forEach((options, all) -> System.out.println(row(options, all)));
-        if (!references.isEmpty()) {
-            System.out.printf("| reference application | %.1f |%n", median(references, Double::doubleValue));
-        }
     }
 
     private static String row(LoadOptions options, List<Round> all) {
