@@ -16,9 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
@@ -44,7 +46,7 @@ class CorruptRowTest {
     @Test
     void aNodeAloneCanWriteTheKeyAgain() {
         corrupt(1, 1);
-        assertThat(forceRemove()).isEqualTo(new Read(Optional.empty()));
+        assertThat(discard()).isEqualTo(new Read(Optional.empty()));
         writesAgain();
     }
 
@@ -52,18 +54,44 @@ class CorruptRowTest {
     @ValueSource(ints = {2, 3})
     void whatOneMemberCanStillReadIsTheValue(int members) {
         corrupt(members, members - 1);
-        assertThat(text(forceRemove())).isEqualTo("hello");
+        assertThat(text(discard())).isEqualTo("hello");
         writesAgain();
+    }
+
+    @Test
+    void discardDoesNotWaitForTheBackgroundRepair() {
+        scenario.put(0, KEY, "hello");
+        corruptRowsOf(1);
+        // The read finds the corruption and starts a repair, which retries until its deadline.
+        var read = scenario.machine(0).node().orElseThrow().get(Key.of(KEY), Consistency.LINEARIZABLE,
+                Call.within(Scenario.TIMEOUT));
+        scenario.pass(Duration.ofMillis(100));
+
+        assertThat(discardWithin(Duration.ofSeconds(1))).isEqualTo(new Read(Optional.empty()));
+        assertThat(scenario.join(read)).isEqualTo(new Read(Optional.empty()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void discardDoesNotWaitForTheWritesThatItUnblocks(int members) {
+        corrupt(members, Math.max(1, members - 1));
+        var writes = IntStream.range(0, members).mapToObj(i -> scenario.machine(i).node().orElseThrow().write(
+                Key.of(KEY), scenario.mutation(new Effect.Put(Scenario.body("waiting"), null)),
+                Call.within(Scenario.TIMEOUT))).toList();
+
+        assertThat(discard()).isInstanceOf(Read.class);
+        assertThat(writes).allSatisfy(write -> assertThat(scenario.join(write)).isInstanceOf(Written.class));
+        assertThat(text(scenario.get(0, KEY))).isEqualTo("waiting");
     }
 
     @Test
     void nothingIsDiscardedWhileAMemberIsSilent() {
         corrupt(2, 1);
         scenario.machine(1).crash();
-        assertThat(forceRemove()).isInstanceOf(NotApplied.class);
+        assertThat(discard()).isInstanceOf(NotApplied.class);
         scenario.cluster().bootAll();
         scenario.untilReady();
-        assertThat(text(forceRemove())).isEqualTo("hello");
+        assertThat(text(discard())).isEqualTo("hello");
     }
 
     @Test
@@ -71,10 +99,10 @@ class CorruptRowTest {
         corrupt(3, 2);
         scenario.machine(1).crash();
         scenario.pass(Duration.ofSeconds(15));
-        assertThat(forceRemove()).isInstanceOf(NotApplied.class);
+        assertThat(discard()).isInstanceOf(NotApplied.class);
         scenario.join(scenario.machine(2).node().orElseThrow()
                 .recover(new RecoveryOrder(Set.of(scenario.machine(1).member()), RecoveryOrder.Intent.FORCE_REMOVE)));
-        assertThat(text(forceRemove())).isEqualTo("hello");
+        assertThat(text(discard())).isEqualTo("hello");
         writesAgain();
     }
 
@@ -90,7 +118,7 @@ class CorruptRowTest {
         scenario.pass(Duration.ofMinutes(1));
         assertThat(slotsWithOneMember()).containsExactly(slot());
 
-        assertThat(forceRemove()).isInstanceOf(Read.class);
+        assertThat(discard()).isInstanceOf(Read.class);
         scenario.until(() -> slotsWithOneMember().isEmpty());
     }
 
@@ -102,7 +130,7 @@ class CorruptRowTest {
                 .filter(state -> state.isActiveIn(2)).isPresent());
 
         assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
-        assertThat(forceRemove()).isEqualTo(new Read(Optional.empty()));
+        assertThat(discard()).isEqualTo(new Read(Optional.empty()));
         writesAgain();
     }
 
@@ -117,13 +145,17 @@ class CorruptRowTest {
         corruptCopiesOf(corrupt);
     }
 
-    private void corruptCopiesOf(int corrupt) {
+    private void corruptRowsOf(int corrupt) {
         scenario.pass(Duration.ofSeconds(1));
         scenario.put(0, "another key, in whose place the first one leaves the memory", "");
         scenario.pass(Duration.ofSeconds(1));
         for (int i = 0; i < corrupt; i++) {
             scenario.machine(i).disk().corrupt(new RowName(DurableRows.nameOf(slot(), Key.of(KEY))));
         }
+    }
+
+    private void corruptCopiesOf(int corrupt) {
+        corruptRowsOf(corrupt);
         assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
         assertThat(scenario.put(0, KEY, "again")).isInstanceOf(NotApplied.class);
         assertThat(scenario.join(scenario.machine(0).node().orElseThrow().list(slot(), null,
@@ -131,9 +163,13 @@ class CorruptRowTest {
                         page -> assertThat(page.corrupt()).isEqualTo(Set.of(Key.of(KEY))));
     }
 
-    private ReadOutcome forceRemove() {
+    private ReadOutcome discard() {
+        return discardWithin(Scenario.TIMEOUT);
+    }
+
+    private ReadOutcome discardWithin(Duration timeout) {
         return scenario.join(scenario.machine(0).node().orElseThrow().discardCorruptCopies(Key.of(KEY),
-                Call.within(Scenario.TIMEOUT)));
+                Call.within(timeout)));
     }
 
     private void writesAgain() {

@@ -215,10 +215,12 @@ public final class RegisterClient {
 
     /**
      * Discards the corrupt rows of a key. The key then has the newest record that a member can still read, or no value
-     * (protocol.md R18). Every member must respond, except those whose disks were force-removed.
+     * (protocol.md R18). Every member must respond, except those whose disks were force-removed. The round bypasses the
+     * key's queue, because the proposals in that queue may be unable to succeed until it has run.
      */
     public void discardCorruptCopies(Key key, Predicate<Member> isForceRemoved, Call call, Consumer<ReadOutcome> done) {
-        keep(gateway, key, new DiscardCorruptRows(isForceRemoved), Deadline.of(call, gateway.loop()), done);
+        new ProposalRun(gateway, key, new DiscardCorruptRows(isForceRemoved), Deadline.of(call, gateway.loop()),
+                ending -> done.accept(readOutcome(ending))).start();
     }
 
     /** Lists the keys of a slot from a quorum, after a key or from the start (protocol.md R17). */
@@ -256,12 +258,16 @@ public final class RegisterClient {
 
     private void keep(GatewayContext through, Key key, Operation identity, Deadline deadline,
             Consumer<ReadOutcome> done) {
-        run(through, key, identity, deadline, ending -> done.accept(switch (ending) {
+        run(through, key, identity, deadline, ending -> done.accept(readOutcome(ending)));
+    }
+
+    private static ReadOutcome readOutcome(Ending ending) {
+        return switch (ending) {
             case Ending.Succeeded(Result.Kept(var held), _, _, _) -> held.read();
             case Ending.Succeeded _ -> throw new IllegalStateException("a read changed something");
             case Ending.NothingDone(var reason) -> new NotApplied(reason);
             case Ending.Uncertain() -> new NotApplied(Reason.NO_QUORUM);
-        }));
+        };
     }
 
     private void run(GatewayContext through, Key key, Operation operation, Deadline deadline, Consumer<Ending> done) {
