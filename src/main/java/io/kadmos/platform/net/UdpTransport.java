@@ -40,8 +40,6 @@ public final class UdpTransport implements Transport, AutoCloseable {
     static final int QUEUE_BYTES = 4 << 20;
     /** Enough to drain a burst, few enough to let timers and tasks run in between. */
     private static final int DATAGRAMS_PER_WAKE_UP = 32;
-    /** Linking the offload takes CPU time, so a node does it only after this many parts of large messages. */
-    static final int PARTS_BEFORE_OFFLOAD = 256;
     private static final int SMALL_DATAGRAM_BYTES = 1_200;
 
     private final VertxEventLoop loop;
@@ -49,10 +47,10 @@ public final class UdpTransport implements Transport, AutoCloseable {
     private final IoRegistration registration;
     private final ByteBuffer incoming = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final DatagramSender sender;
+    private final BulkTraffic bulk = new BulkTraffic();
     /** Whether the sender waits for room in the kernel's send queue. */
     private boolean isBlocked;
     private boolean isFlushScheduled;
-    private long parts;
     private volatile @Nullable UdpOffload offload;
     private volatile @Nullable Receiver receiver;
 
@@ -167,8 +165,9 @@ public final class UdpTransport implements Transport, AutoCloseable {
         }
     }
 
+    /** Linking the offload makes the JIT compile much of the request path again, so it waits for a bulk transfer. */
     private void countPart(byte[] datagram) {
-        if (datagram.length > SMALL_DATAGRAM_BYTES && ++parts == PARTS_BEFORE_OFFLOAD) {
+        if (datagram.length > SMALL_DATAGRAM_BYTES && offload == null && bulk.count(System.nanoTime())) {
             InetSocketAddress local = (InetSocketAddress) socket.socket().getLocalSocketAddress();
             Thread.ofPlatform().name("udp-offload").daemon().start(() -> UdpOffload.find(local).ifPresentOrElse(
                     found -> loop.execute(() -> use(found)),

@@ -100,8 +100,10 @@ final class UdpTransportIT {
                 DatagramSocket sink = new DatagramSocket(0, address);
                 DatagramSocket plain = new DatagramSocket(0, address)) {
             transport.onReceive((from, bytes) -> seen.add(from + " " + bytes.length + " " + bytes[bytes.length - 1]));
-            sendNumbered(transport, sink, Collections.nCopies(UdpTransport.PARTS_BEFORE_OFFLOAD, 1_400));
-            await().atMost(Duration.ofMinutes(1)).until(transport::hasOffload);
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                sendNumbered(transport, sink, Collections.nCopies(BulkTraffic.PARTS, 1_400));
+                return transport.hasOffload();
+            });
             sendNumbered(transport, plain, sizes);
             sendNumbered(transport, here, sizes);
             plain.setSoTimeout(60_000);
