@@ -29,14 +29,14 @@ final class SettingNames {
     /** Prefixes of settings. Names with other prefixes may be user-defined placeholders. */
     private static final Pattern ROOTS = Pattern.compile("(kadmos|server|spring|management|logging)[._].*",
             Pattern.CASE_INSENSITIVE);
-    /** Settings that Spring Boot reads but has no metadata for. */
+    /** Settings that Spring Boot reads but has no metadata for. Every node sets the second one itself. */
     private static final Set<String> UNDESCRIBED = Set.of("spring.application.json",
             "spring.backgroundpreinitializer.ignore");
     private static final Pattern INDEX = Pattern.compile("\\[[^\\]]*]");
     private static final Pattern VARIABLE_INDEX = Pattern.compile("_[0-9]+(?=_|$)");
 
     private final SequencedMap<String, String> defaults;
-    private final Set<String> bundled = new HashSet<>();
+    private final Set<String> bundled = new HashSet<>(UNDESCRIBED);
     private @Nullable List<SettingMetadata> metadata;
 
     SettingNames() {
