@@ -3,6 +3,7 @@ package io.kadmos.platform.rocksdb;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
@@ -22,7 +23,10 @@ final class Ballast {
     /** Each half is enough to flush the write-ahead log and to empty one blob file. */
     private static final long MAX_BYTES = 64 << 20;
     private static final int SHARE_OF_VOLUME = 5;
-    private static final int BLOCK_BYTES = 256 << 10;
+    /** At least the unit in which common file systems compress. */
+    private static final int BLOCK_BYTES = 1 << 20;
+    /** The smallest unit in which they deduplicate. */
+    private static final int PAGE_BYTES = 4 << 10;
     private static final int STEP_BYTES = 16 << 20;
 
     private final File file;
@@ -75,16 +79,22 @@ final class Ballast {
         }
     }
 
-    /** Grows the file by one step. The bytes are random, so that a compressing file system allocates them too. */
+    /**
+     * Grows the file by one step. A block is random and all pages differ, so that a file system that compresses or
+     * deduplicates allocates them too.
+     */
     void grow() {
         long target = Math.min(wantedBytes, bytes + STEP_BYTES);
-        byte[] block = new byte[BLOCK_BYTES];
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         SplittableRandom random = new SplittableRandom();
+        random.nextBytes(block.array());
         try (RandomAccessFile open = new RandomAccessFile(file, "rw")) {
             open.seek(open.length());
             while (open.length() < target) {
-                random.nextBytes(block);
-                open.write(block);
+                for (int page = 0; page < BLOCK_BYTES; page += PAGE_BYTES) {
+                    block.putLong(page, random.nextLong());
+                }
+                open.write(block.array(), 0, (int) Math.min(BLOCK_BYTES, target - open.length()));
                 bytes = open.length();
             }
             isFailing = false;
