@@ -99,11 +99,14 @@ public final class TombstoneCollection {
      */
     public boolean wantsNewEpoch(Slot slot) {
         int count = context.rows().tombstones(slot);
+        if (count == 0) {
+            return false;
+        }
         Moment activated = activatedAt.getOrDefault(slot, started);
         boolean isLongActive = !left(activated).isPositive();
         Duration active = context.loop().uptime().minus(activated.uptime);
         boolean isOld = active.compareTo(context.settings().renewAfter()) > 0;
-        boolean areMany = count > 0 && (long) count * ROWS_PER_TOMBSTONE >= context.rows().count(slot);
+        boolean areMany = (long) count * ROWS_PER_TOMBSTONE >= context.rows().count(slot);
         // Within the reserve, the state transfer of a new epoch might not complete.
         boolean needsSpace = count > FEW_TOMBSTONES && context.rows().hasSpaceForAnyRecord()
                 && context.rows().tombstones() * TOMBSTONE_BYTES > context.rows().usage().freeBytes() / 2;

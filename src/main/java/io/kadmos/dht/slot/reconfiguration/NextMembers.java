@@ -71,6 +71,9 @@ final class NextMembers {
 
     /** The members after the next step that a balanced slot cannot do without: a replacement or a missing copy. */
     Optional<List<Member>> required(Configuration current, TargetMoves moves) {
+        if (current.members().size() >= replicationFactor && areAllReady(current)) {
+            return Optional.empty();
+        }
         boolean isLeft = isLeft(current);
         List<Member> leaving = current.members().stream().filter(member -> condition(member) != Condition.READY
                 && (isLeft || condition(member) != Condition.SUSPECT)).toList();
@@ -86,7 +89,7 @@ final class NextMembers {
     /** The members after the next step towards a balanced target; empty unless all current members are ready. */
     Optional<List<Member>> optional(Configuration current, TargetMoves moves) {
         return moves.target().stream().filter(node -> condition(node) == Condition.READY && mayJoin(node, current))
-                .findFirst().filter(_ -> again(current).isPresent())
+                .findFirst().filter(_ -> areAllReady(current))
                 .flatMap(joining -> moves.departingFor(joining, current.members()).flatMap(
                         leaving -> safeStep(current, List.of(joining), List.of(leaving), moves.nearestFirst())));
     }
@@ -115,8 +118,16 @@ final class NextMembers {
 
     /** The same members for a new epoch; empty unless all of them serve (protocol.md G4). */
     Optional<List<Member>> again(Configuration current) {
-        return Optional.of(current.members())
-                .filter(members -> members.stream().allMatch(member -> condition(member) == Condition.READY));
+        return areAllReady(current) ? Optional.of(current.members()) : Optional.empty();
+    }
+
+    private boolean areAllReady(Configuration current) {
+        for (Member member : current.members()) {
+            if (condition(member) != Condition.READY) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** An unresponsive member stays, except in a slot that another member wants to leave. */
