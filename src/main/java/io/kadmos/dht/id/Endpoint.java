@@ -2,6 +2,7 @@ package io.kadmos.dht.id;
 
 import java.nio.ByteBuffer;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A numeric UDP address: an IPv4 or IPv6 address and a port from 1 to 65535. This class never resolves host names;
@@ -52,6 +53,18 @@ public record Endpoint(boolean isIpv6, long high, long low, int port) {
                     : Integer.toString(address[i] & 0xff));
         }
         return text.toString();
+    }
+
+    /** Every message looks up its peer, and a record's generated methods are slow until they are fully compiled. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint that && low == that.low && port == that.port && high == that.high
+                && isIpv6 == that.isIpv6;
+    }
+
+    @Override
+    public int hashCode() {
+        return ((Boolean.hashCode(isIpv6) * 31 + Long.hashCode(high)) * 31 + Long.hashCode(low)) * 31 + port;
     }
 
     @Override

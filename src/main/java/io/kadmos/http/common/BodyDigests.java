@@ -49,8 +49,9 @@ final class BodyDigests {
                 expect("Content-MD5", "MD5", base64("Content-MD5", text));
             }
         }
-        Collections.list(request.getHeaders("Content-Digest")).stream().flatMap(each -> Stream.of(each.split(",")))
-                .forEach(this::expectMember);
+        for (String header : Collections.list(request.getHeaders("Content-Digest"))) {
+            Stream.of(header.split(",")).forEach(this::expectMember);
+        }
     }
 
     private void expectMember(String member) {

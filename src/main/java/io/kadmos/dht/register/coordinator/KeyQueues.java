@@ -73,7 +73,8 @@ final class KeyQueues {
     /** Signals that the running proposal of a key has ended. The next queued proposal runs immediately. */
     void leave(Key key, Ending ending) {
         Queue<Waiting> line = queues.get(key);
-        if (line != null && ending instanceof Ending.Succeeded success && success.seen() != null) {
+        if (line != null && !line.isEmpty() && ending instanceof Ending.Succeeded success
+                && success.seen() != null) {
             refuse(line, success.seen(), success);
         }
         Waiting next = line == null ? null : line.poll();
