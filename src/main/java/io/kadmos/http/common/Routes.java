@@ -27,9 +27,16 @@ public final class Routes {
 
     private final SingletonSupplier<Set<String>> controllers;
 
+    private final SingletonSupplier<List<KeyRoute>> keyRoutes;
+
+    /** The labels of a front end, which are built once because every request needs one. */
+    private record KeyRoute(String prefix, String withKey) {}
+
     Routes(ObjectProvider<FrontEnd> frontEnds,
             @Qualifier("requestMappingHandlerMapping") ObjectProvider<RequestMappingHandlerMapping> mapping) {
         this.frontEnds = SingletonSupplier.of(() -> frontEnds.stream().toList());
+        this.keyRoutes = SingletonSupplier.of(() -> frontEnds.stream().map(each -> each.paths().prefix())
+                .map(prefix -> new KeyRoute(prefix, prefix + "{key}")).toList());
         this.controllers = SingletonSupplier.of(() -> paths(mapping.getObject()));
     }
 
@@ -62,9 +69,10 @@ public final class Routes {
         if (rawPath == null) {
             return null;
         }
-        String prefix = frontEnd(rawPath).map(each -> each.paths().prefix()).orElse(null);
-        if (prefix != null) {
-            return rawPath.equals(prefix) ? prefix : prefix + "{key}"; // without a key: a listing or a batch
+        for (KeyRoute each : keyRoutes.obtain()) {
+            if (rawPath.startsWith(each.prefix)) {
+                return rawPath.equals(each.prefix) ? each.prefix : each.withKey; // without a key: a listing or a batch
+            }
         }
         return controllers.obtain().contains(rawPath) ? rawPath : null;
     }
