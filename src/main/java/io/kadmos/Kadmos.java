@@ -3,8 +3,9 @@ package io.kadmos;
 import java.security.Security;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
-import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 
 import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
@@ -16,12 +17,10 @@ import io.kadmos.platform.process.NativeHeap;
 
 /**
  * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}, or runs a command
- * of the client if the first argument names one. Spring scans only the
- * packages that contain beans: reading the hundreds of core classes would add 100 ms to every startup.
+ * of the client if the first argument names one.
  */
-@SpringBootApplication(
-        scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.service", "io.kadmos.observability",
-                "io.kadmos.console"})
+@SpringBootConfiguration(proxyBeanMethods = false)
+@EnableAutoConfiguration
 @AutoConfigurationPackage(basePackages = "io.kadmos.console") // or Jackson would search all classes for mix-ins
 public class Kadmos {
 
@@ -32,14 +31,14 @@ public class Kadmos {
             case CommandLine.Client() -> Cli.main(arguments);
             case CommandLine.OneNode() -> {
                 prepare();
-                SpringApplication.run(Kadmos.class, arguments);
+                SpringApplication.run(Components.all(), arguments);
             }
             case CommandLine.Local(int ignoredArguments) -> {
                 if (ignoredArguments > 0) {
                     System.err.println("Warning: --local-cluster ignores all other arguments");
                 }
                 prepare();
-                LocalCluster.start(Kadmos.class);
+                LocalCluster.start(Components.all());
             }
             case CommandLine.Print(String text) -> System.out.print(text);
             case CommandLine.Refuse(String line) -> {

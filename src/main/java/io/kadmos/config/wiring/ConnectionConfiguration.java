@@ -26,7 +26,7 @@ final class ConnectionConfiguration {
 
     /**
      * The management port. Spring Boot imports this class into that port's context by name. It must not be a component,
-     * or the component scan would apply it to the client port too.
+     * or it would apply to the client port too.
      */
     @ConditionalOnManagementPort(ManagementPortType.DIFFERENT)
     static class Management {

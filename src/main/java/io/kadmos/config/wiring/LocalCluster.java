@@ -46,19 +46,19 @@ public final class LocalCluster {
     }
 
     /** Starts the nodes one after the other and logs their progress. Returns when all are ready. */
-    public static void start(Class<?> application) {
+    public static void start(Class<?>... sources) {
         LOG.info("starting {} nodes in this process, data under {}", NODES, DIRECTORY);
         LocalCluster cluster = new LocalCluster(OwnSecret.of(DIRECTORY, new SecureRandom()));
         for (int i = 0; i < NODES; i++) {
-            cluster.nodes.add(cluster.run(application, i).getBean(Node.class));
+            cluster.nodes.add(cluster.run(sources, i).getBean(Node.class));
             LOG.info("  http://localhost:{}, health http://localhost:{}/actuator/health", HTTP_PORT + i,
                     MANAGEMENT_PORT + i);
         }
         cluster.awaitReady();
     }
 
-    private ConfigurableApplicationContext run(Class<?> application, int index) {
-        return new SpringApplicationBuilder(application).run(arguments(index, secret).toArray(String[]::new));
+    private ConfigurableApplicationContext run(Class<?>[] sources, int index) {
+        return new SpringApplicationBuilder(sources).run(arguments(index, secret).toArray(String[]::new));
     }
 
     /** The settings of one node. They override any secret in the environment. */
