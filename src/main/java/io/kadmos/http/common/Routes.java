@@ -23,31 +23,28 @@ import io.kadmos.problem.Problem;
 @Component
 public final class Routes {
 
-    private final SingletonSupplier<List<FrontEnd>> frontEnds;
-
     private final SingletonSupplier<Set<String>> controllers;
 
     private final SingletonSupplier<List<KeyRoute>> keyRoutes;
 
-    /** The labels of a front end, which are built once because every request needs one. */
-    private record KeyRoute(String prefix, String withKey) {}
+    /** A front end and its labels, which are built once because every request needs one. */
+    private record KeyRoute(FrontEnd frontEnd, String prefix, String withKey) {
+
+        KeyRoute(FrontEnd frontEnd) {
+            this(frontEnd, frontEnd.paths().prefix(), frontEnd.paths().prefix() + "{key}");
+        }
+    }
 
     Routes(ObjectProvider<FrontEnd> frontEnds,
             @Qualifier("requestMappingHandlerMapping") ObjectProvider<RequestMappingHandlerMapping> mapping) {
-        this.frontEnds = SingletonSupplier.of(() -> frontEnds.stream().toList());
-        this.keyRoutes = SingletonSupplier.of(() -> frontEnds.stream().map(each -> each.paths().prefix())
-                .map(prefix -> new KeyRoute(prefix, prefix + "{key}")).toList());
+        this.keyRoutes = SingletonSupplier.of(() -> frontEnds.stream().map(KeyRoute::new).toList());
         this.controllers = SingletonSupplier.of(() -> paths(mapping.getObject()));
     }
 
     /** The front end that serves a raw path. */
     public Optional<FrontEnd> frontEnd(@Nullable String rawPath) {
-        for (FrontEnd each : frontEnds.obtain()) {
-            if (rawPath != null && rawPath.startsWith(each.paths().prefix())) {
-                return Optional.of(each);
-            }
-        }
-        return Optional.empty();
+        KeyRoute route = rawPath == null ? null : keyRoute(rawPath);
+        return route == null ? Optional.empty() : Optional.of(route.frontEnd);
     }
 
     /** The key that a raw path names; empty if it names no valid key. */
@@ -69,12 +66,20 @@ public final class Routes {
         if (rawPath == null) {
             return null;
         }
-        for (KeyRoute each : keyRoutes.obtain()) {
-            if (rawPath.startsWith(each.prefix)) {
-                return rawPath.equals(each.prefix) ? each.prefix : each.withKey; // without a key: a listing or a batch
-            }
+        KeyRoute route = keyRoute(rawPath);
+        if (route != null) {
+            return rawPath.equals(route.prefix) ? route.prefix : route.withKey; // without a key: a listing or a batch
         }
         return controllers.obtain().contains(rawPath) ? rawPath : null;
+    }
+
+    private @Nullable KeyRoute keyRoute(String rawPath) {
+        for (KeyRoute each : keyRoutes.obtain()) {
+            if (rawPath.startsWith(each.prefix)) {
+                return each;
+            }
+        }
+        return null;
     }
 
     private static Set<String> paths(RequestMappingHandlerMapping mapping) {
