@@ -38,6 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ReleasedDataIT {
 
     private static final Path RELEASES = Path.of("src/test/resources/releases");
+    private static final String POLICIES = "policies.yaml";
     private static final List<String> SETTINGS = List.of("--kadmos.peer.bind-host=127.0.0.1",
             "--kadmos.cluster.secret=" + ProcessCluster.SECRET, "--kadmos.http.request-deadline=20s");
 
@@ -52,11 +53,16 @@ final class ReleasedDataIT {
         }
     }
 
+    static List<Path> releasesBeforeValueFiles() {
+        return Stream.of("0.1.0", "0.2.0", "0.3.0").map(RELEASES::resolve).toList();
+    }
+
     @ParameterizedTest
     @MethodSource("releases")
     void theDataDirectoryOpensWhole(Path release) throws Exception {
-        ProcessNode node = new ProcessNode(directory.resolve("alice"), FreePorts.draw(), SETTINGS);
+        ProcessNode node = node("alice", release);
         unzip(release.resolve("data.zip"), node.data());
+        String identity = Files.readString(node.data().resolve("identity"));
         Map<String, ObjectNode> expected = entries(backup(release));
         try (AutoCloseable _ = node::kill) {
             node.start();
@@ -68,13 +74,15 @@ final class ReleasedDataIT {
                     .PUT(BodyPublishers.ofString("first")))).isEqualTo(201);
             assertThat(node.get("retried").body()).as("after a retry of an earlier write").isEqualTo("second");
             assertThat(listing(node)).containsExactlyInAnyOrderElementsOf(expected.keySet());
+            verifyEachKind(release, node);
+            assertThat(node.data().resolve("identity")).hasContent(identity);
         }
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void theBackupImportsWhole(Path release) throws Exception {
-        ProcessNode node = new ProcessNode(directory.resolve("bob"), FreePorts.draw(), SETTINGS);
+        ProcessNode node = node("bob", release);
         String backup = backup(release);
         try (AutoCloseable _ = node::kill) {
             node.start();
@@ -89,12 +97,13 @@ final class ReleasedDataIT {
                 assertThat(found.remove(List.of("etag", "expiresAt")))
                         .isEqualTo(entry.remove(List.of("etag", "expiresAt")));
             });
+            verifyEachKind(release, node);
         }
     }
 
     /** Older versions open a directory only if its identity file says {@code format=1}. */
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("releasesBeforeValueFiles")
     void theDataDirectoryKeepsItsFormatUntilTheOptIn(Path release) throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("alice"), FreePorts.draw(), SETTINGS);
         unzip(release.resolve("data.zip"), node.data());
@@ -134,6 +143,21 @@ final class ReleasedDataIT {
         }
     }
 
+    /** A node with the policies under which the release wrote its data. */
+    private ProcessNode node(String name, Path release) {
+        List<String> settings = new ArrayList<>(SETTINGS);
+        if (Files.exists(release.resolve(POLICIES))) {
+            settings.add("--kadmos.policies.file=" + release.resolve(POLICIES));
+        }
+        return new ProcessNode(directory.resolve(name), FreePorts.draw(), settings);
+    }
+
+    private static void verifyEachKind(Path release, ProcessNode node) throws Exception {
+        if (!releasesBeforeValueFiles().contains(release)) {
+            new ReleasedValues(node).verify();
+        }
+    }
+
     /** A 0.1.0 directory has no key index, and listings are rejected until the node has built one. */
     private List<String> listing(ProcessNode node) throws Exception {
         HttpResponse<String> page = node.get("");
@@ -145,7 +169,7 @@ final class ReleasedDataIT {
     }
 
     private Map<String, ObjectNode> export(ProcessNode node) throws Exception {
-        return entries(node.send(node.request("/cluster/export"), BodyHandlers.ofString()).body());
+        return entries(node.send(node.request("/cluster/export?includeCaches"), BodyHandlers.ofString()).body());
     }
 
     private static String backup(Path release) throws IOException {
