@@ -23,10 +23,15 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+      # The runner's JDK links to files outside its directory, such as its trust store, which the container lacks.
+      - run: |
+          mkdir "$RUNNER_TEMP/jdk"
+          tar -c --dereference --ignore-failed-read -C "$JAVA_HOME" . | tar -x -C "$RUNNER_TEMP/jdk"
+          test -s "$RUNNER_TEMP/jdk/lib/security/cacerts"
       # The script needs Debian 12 and root, mounts file systems and starts its own Docker engine.
       - run: >
           docker run --rm --init --privileged --volume /var/lib/docker
-          --volume "$JAVA_HOME:/usr/lib/jvm/temurin-25:ro"
+          --volume "$RUNNER_TEMP/jdk:/usr/lib/jvm/temurin-25:ro"
           --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro"
           --volume "$PWD:/kadmos" --workdir /kadmos --env LANG=C.UTF-8
           buildpack-deps:bookworm sh -c 'git config --global safe.directory /kadmos && .ci/run'
