@@ -39,6 +39,7 @@ public final class FrontEndServlet extends HttpServlet {
         RequestTracing.Traced traced = tracing.begin(request);
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
         try {
+            ForeignParameters.check(request);
             frontEnd.handle(new Exchange(request, response,
                     new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run(), audit)));
             status = response.getStatus();

@@ -1,5 +1,6 @@
 package io.kadmos.http.common;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.Arrays;
 
 import io.kadmos.dht.id.Key;
@@ -11,9 +12,23 @@ import io.kadmos.service.value.KeyNames;
 public record KeyPath(String prefix, KeyNames names) {
 
     public static final String PREFIX = "/kv/";
+    public static final String WEBDAV_PREFIX = "/dav/";
+
+    /** Many WebDAV clients omit the final slash of a folder (RFC 4918 §5.2). */
+    private static final String WEBDAV_ROOT = "/dav";
 
     public KeyPath(int maxBytes) {
         this(PREFIX, new KeyNames(maxBytes));
+    }
+
+    /** Whether a raw path is the prefix itself, and so names no key. */
+    public boolean isRoot(String rawPath) {
+        return rawPath.equals(prefix) || (rawPath.equals(WEBDAV_ROOT) && prefix.equals(WEBDAV_PREFIX));
+    }
+
+    /** Whether a request is for the WebDAV front end, which tolerates the habits of clients that nobody can change. */
+    public static boolean isOfWebDav(HttpServletRequest request) {
+        return request.getRequestURI().startsWith(WEBDAV_PREFIX) || request.getRequestURI().equals(WEBDAV_ROOT);
     }
 
     /** The key of a path. @throws Problem if the path names none */

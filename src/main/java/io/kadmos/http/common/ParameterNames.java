@@ -36,7 +36,8 @@ final class ParameterNames {
                 });
     }
 
-    private static String normalized(String name) {
+    /** A name in lower case, without separators. */
+    static String normalized(String name) {
         return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
     }
 
