@@ -26,7 +26,7 @@ public final class TokenAuthorization {
     private static final Pattern OPEN = Pattern
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
 
-    private static final Pattern PLAIN_QUERY = Pattern.compile("(?:(?:consistency|ttl)=\\w+(?:&|$)){0,2}");
+    private static final Pattern PLAIN_QUERY = Pattern.compile("(?:(?:consistency|ttl)=[\\w.%+]+(?:&|$)){0,2}");
 
     private final Optional<Authenticator> authenticator;
     private final Routes routes;

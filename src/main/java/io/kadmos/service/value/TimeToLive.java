@@ -18,7 +18,7 @@ public final class TimeToLive {
     /** Parses a TTL. @throws Problem if it is malformed or out of range */
     public static Duration parse(String text) {
         Duration duration = Durations.parse(text).orElseThrow(() -> Problem.invalid(Kind.BAD_TTL, "ttl", text,
-                "a duration such as 500ms, 30s, 5m, 24h, 7d or PT30S, or a number of seconds"));
+                "a duration such as 500ms, 30s, 1h30m, 7d or PT30S, or a number of seconds"));
         if (duration.compareTo(MIN) < 0 || duration.compareTo(MAX) > 0) {
             throw Problem.invalid(Kind.BAD_TTL, "ttl", text, "between 1 ms and 10 years");
         }

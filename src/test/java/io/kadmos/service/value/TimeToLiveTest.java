@@ -20,8 +20,18 @@ final class TimeToLiveTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0", "0s", "-1", "-1s", "PT0S", "PT-1S", "1.5s", "30 s", " 30s", "30S", "1w", "s", "ms",
-            "PT", "1s1m", "4000d", "99999999999999999999", "999999999999d", "PT1000000000000H", "1e3", "+5", "٣s"})
+    @CsvSource({"1m0s,PT1M", "1h30m,PT1H30M", "2w,PT336H", "2 weeks,PT336H", "1y,PT8760H", "30 S,PT30S", "1.5s,PT1.5S",
+            "1h0m0.123456789s,PT1H0.123S", "1.234s,PT1.234S", "1.005h,PT1H18S", ".5s,PT0.5S", "2.s,PT2S",
+            "1500\u00b5s,PT0.002S", "3000\u03bcs,PT0.003S", "2000us,PT0.002S", "1000000ns,PT0.001S", "pt30s,PT30S"})
+    void readsTheSameDurationsAsThePoliciesFile(String text, Duration duration) {
+        assertThat(TimeToLive.parse(text)).isEqualTo(duration);
+        assertThat(Quantities.duration(text)).contains(duration);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0", "0s", "-1", "-1s", "PT0S", "PT-1S", "1.5", "1h30", "6M", "1.000 days", "s", ".s",
+            "ms",
+            "PT", "1us", "4000d", "99999999999999999999", "999999999999d", "PT1000000000000H", "1e3", "+5", "٣s"})
     void rejectsInvalidDurations(String text) {
         assertThatThrownBy(() -> TimeToLive.parse(text)).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.kind()).isEqualTo(Problem.Kind.BAD_TTL));
