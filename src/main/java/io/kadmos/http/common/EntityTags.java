@@ -24,6 +24,9 @@ public final class EntityTags {
             .compile("(?:^|\\G,)[ \\t]*(?:(W/)?\"([\\x21\\x23-\\x7e\\x80-\\xff]*)\"|([0-9a-f]{32}))?[ \\t]*");
 
     private static final Pattern WEAK = Pattern.compile("W/\"[^\"]*\"");
+    /** Tags without a trace of a version: a version with a mistake around it must not count as another tag. */
+    private static final Pattern FOREIGN_TAGS = Pattern
+            .compile("(?!.*\\p{XDigit}{32})(?:(?:(?:W/)?\"[^\"]*+\"|[\\w.-]++)[ \\t,]*+)++");
 
     private EntityTags() {}
 
@@ -34,7 +37,7 @@ public final class EntityTags {
 
     /** The conditions of a request. @throws Problem if one is malformed: it must not count as absent */
     public static Conditions conditions(HttpServletRequest request) {
-        return conditions(list(request, "If-Match"), list(request, "If-None-Match"));
+        return conditions(list(request, "If-Match"), ifNoneMatch(request));
     }
 
     /** Parses the values of both headers. @throws Problem if one is malformed */
@@ -51,9 +54,10 @@ public final class EntityTags {
      * @throws Problem if the request has a condition that would be ignored
      */
     public static void refuseConditions(HttpServletRequest request) {
-        boolean isRead = request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
-        for (String name : isRead ? List.of("If-Match") : List.of("If-Match", "If-None-Match", "If-Unmodified-Since")) {
-            if (request.getHeader(name) != null) {
+        for (String name : isRead(request)
+                ? List.of("If-Match")
+                : List.of("If-Match", "If-None-Match", "If-Unmodified-Since")) {
+            if ((name.equals("If-None-Match") ? ifNoneMatch(request) : list(request, name)).isPresent()) {
                 throw new Problem(Kind.BAD_REQUEST, name + " is supported only on requests for a single key");
             }
         }
@@ -71,6 +75,20 @@ public final class EntityTags {
                 ? problem.withDetail("If-Match has the weak ETag " + weak.group() + ", which never matches. A proxy"
                         + " that compresses responses weakens ETags: remove the W/, or send Kadmos-Version instead")
                 : problem;
+    }
+
+    /**
+     * An If-None-Match that names no version holds for every file and folder, so WebDAV drops it. Joplin sends an
+     * unquoted one with every method but GET and HEAD, to bypass a cache.
+     */
+    private static Optional<String> ifNoneMatch(HttpServletRequest request) {
+        return list(request, "If-None-Match")
+                .filter(tags -> isRead(request) || !KeyPath.isOfWebDav(request)
+                        || !FOREIGN_TAGS.matcher(tags).matches());
+    }
+
+    private static boolean isRead(HttpServletRequest request) {
+        return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
     }
 
     private static Optional<String> list(HttpServletRequest request, String header) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.register.Conditions;
@@ -17,6 +18,9 @@ import io.kadmos.service.value.TimeToLive;
 
 /** Reads the headers that describe a write and its body. Stateless. */
 public final class RequestHeaders {
+
+    /** Sardine, a WebDAV library, sends {@code Content-Type: ISO-8859-1} if its caller names no type. */
+    private static final Pattern CHARACTER_SET = Pattern.compile("[\\w-]+");
 
     private RequestHeaders() {}
 
@@ -56,7 +60,10 @@ public final class RequestHeaders {
         if (headers.isEmpty()) {
             return ContentTypes.DEFAULT;
         }
-        return ContentTypes.checked(headers.size() > 1 ? "" : headers.getFirst().strip());
+        String type = headers.size() > 1 ? "" : headers.getFirst().strip();
+        return KeyPath.isOfWebDav(request) && CHARACTER_SET.matcher(type).matches()
+                ? ContentTypes.DEFAULT
+                : ContentTypes.checked(type);
     }
 
     /** Whether the body of a request has a media type, whatever its parameters are. */

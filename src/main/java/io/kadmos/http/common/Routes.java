@@ -68,14 +68,14 @@ public final class Routes {
         }
         KeyRoute route = keyRoute(rawPath);
         if (route != null) {
-            return rawPath.equals(route.prefix) ? route.prefix : route.withKey; // without a key: a listing or a batch
+            return route.frontEnd.paths().isRoot(rawPath) ? route.prefix : route.withKey;
         }
         return controllers.obtain().contains(rawPath) ? rawPath : null;
     }
 
     private @Nullable KeyRoute keyRoute(String rawPath) {
         for (KeyRoute each : keyRoutes.obtain()) {
-            if (rawPath.startsWith(each.prefix)) {
+            if (rawPath.startsWith(each.prefix) || each.frontEnd.paths().isRoot(rawPath)) {
                 return each;
             }
         }

@@ -62,7 +62,7 @@ final class EdgeValve extends ValveBase {
         try {
             // If the key is valid, or the path names none, another part of the request was malformed.
             frontEnd.map(FrontEnd::paths).filter(paths -> status == Response.SC_BAD_REQUEST
-                    && !paths.prefix().equals(request.getRequestURI()))
+                    && !paths.isRoot(request.getRequestURI()))
                     .ifPresent(paths -> paths.parse(request.getRequestURI()));
             return RequestRefusal.of(request, status, frontEnd.isPresent());
         } catch (Problem problem) {

@@ -42,7 +42,7 @@ final class DavFrontEnd implements FrontEnd {
     private final DavWrites writes;
 
     DavFrontEnd(KeyPath ofKeys, FolderService folders, ListingStreams pages, Admission admission) {
-        this.paths = new KeyPath("/dav/", ofKeys.names());
+        this.paths = new KeyPath(KeyPath.WEBDAV_PREFIX, ofKeys.names());
         this.values = folders.values();
         this.listings = new Folders(folders, pages, paths, admission);
         this.writes = new DavWrites(folders, paths, new BodyReader(Folders.MAX_BODY_BYTES, admission));
@@ -119,6 +119,6 @@ final class DavFrontEnd implements FrontEnd {
     }
 
     private boolean isRoot(HttpServletRequest request) {
-        return request.getRequestURI().equals(paths.prefix());
+        return paths.isRoot(request.getRequestURI());
     }
 }

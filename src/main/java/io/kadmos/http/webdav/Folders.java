@@ -49,7 +49,7 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
         HttpServletRequest request = exchange.request();
         HttpServletResponse response = exchange.response();
         String path = request.getRequestURI();
-        String name = path.equals(keys.prefix()) ? "" : keys.parse(path).text();
+        String name = keys.isRoot(path) ? "" : keys.parse(path).text();
         var _ = new Query(request.getQueryString()).of(Set.of());
         EntityTags.refuseConditions(request);
         try (Reserved<Bytes> body = new BodyReader(MAX_BODY_BYTES, admission).read(request)) {
@@ -90,8 +90,23 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
                 list(folder, new MultiStatus(wanted, links, out), requester);
                 return true;
             });
-            default -> throw new Problem(Kind.FORBIDDEN, "PROPFIND of a folder must have \"Depth: 0\" or \"Depth: 1\"");
+            default -> refuseInfiniteDepth(request, response);
         }
+    }
+
+    /** WebDAV defines a body for this error (RFC 4918 §9.1). Clients of the JSON API keep their problem details. */
+    private static void refuseInfiniteDepth(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        Problem problem = new Problem(Kind.FORBIDDEN, "PROPFIND of a folder must have \"Depth: 0\" or \"Depth: 1\"");
+        if (!KeyPath.isOfWebDav(request) || String.valueOf(request.getHeader("Accept")).contains("json")) {
+            throw problem;
+        }
+        request.setAttribute(Problem.class.getName(), problem); // for the audit log
+        byte[] body = ("<?xml version=\"1.0\" encoding=\"UTF-8\"?><!-- " + problem.getMessage()
+                + " --><error xmlns=\"DAV:\"><propfind-finite-depth/></error>").getBytes(StandardCharsets.UTF_8);
+        response.setStatus(problem.status());
+        response.setContentLength(body.length);
+        response.getOutputStream().write(body);
     }
 
     static String depth(HttpServletRequest request) {
