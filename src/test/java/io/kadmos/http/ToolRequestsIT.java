@@ -64,9 +64,20 @@ final class ToolRequestsIT {
     void basicIsOfferedExceptToBrowsers() {
         assertThat(gateway.get("/kv/a").headers().allValues("WWW-Authenticate")).containsExactly("Bearer",
                 "Basic realm=\"Kadmos\"");
-        for (String browser : List.of("Sec-Fetch-Site: none", "Sec-Fetch-Mode: cors", "User-Agent: Mozilla/5.0")) {
-            assertThat(gateway.get("/kv/a", browser).headers().allValues("WWW-Authenticate")).containsExactly("Bearer");
+        String mozilla = "User-Agent: Mozilla/5.0";
+        for (String browser : List.of("Sec-Fetch-Site: none", "Sec-Fetch-Mode: cors", mozilla + "|Accept-Language: de",
+                mozilla + "|Origin: http://127.0.0.1:" + gateway.port("local.server.port"))) {
+            assertThat(gateway.get("/kv/a", browser.split("\\|")).headers().allValues("WWW-Authenticate")).as(browser)
+                    .containsExactly("Bearer");
         }
+    }
+
+    @Test
+    void basicIsOfferedToProgramsWithTheUserAgentOfABrowser() {
+        String powerShell = "User-Agent: Mozilla/5.0 (Windows NT 10.0; Microsoft Windows 10.0; en-US) PowerShell/7.6.6";
+        assertThat(gateway.get("/kv/a", powerShell).headers().allValues("WWW-Authenticate")).hasSize(2);
+        assertThat(gateway.send("PROPFIND", "/dav/", "", "User-Agent: Mozilla/5.0", "Accept-Language: de").headers()
+                .allValues("WWW-Authenticate")).hasSize(2);
     }
 
     @Test

@@ -9,13 +9,20 @@ public final class Clients {
 
     private static final List<String> FETCH_METADATA = List.of("Sec-Fetch-Site", "Sec-Fetch-Mode", "Sec-Fetch-Dest",
             "Sec-Fetch-User");
+    private static final List<String> METHODS_OF_PAGES = List.of("GET", "HEAD", "POST");
 
     private Clients() {}
 
-    /** Browsers send {@code Sec-Fetch-*} only over HTTPS and to loopback, so their user agent counts as well. */
+    /**
+     * Browsers send {@code Sec-Fetch-*} only over HTTPS and to loopback. Elsewhere, their user agent is not enough,
+     * because PowerShell and others copy it. A browser adds {@code Accept-Language} to every request, and {@code
+     * Origin} at least to those that no link or form can cause.
+     */
     static boolean isBrowser(HttpServletRequest request) {
         return FETCH_METADATA.stream().anyMatch(name -> request.getHeader(name) != null)
-                || userAgent(request).startsWith("Mozilla/");
+                || (userAgent(request).startsWith("Mozilla/") && (request.getHeader("Origin") != null
+                        || (request.getHeader("Accept-Language") != null
+                                && METHODS_OF_PAGES.contains(String.valueOf(request.getMethod())))));
     }
 
     /** Maven, or another program that embeds its resolver and keeps the resolver's default user agent. */
