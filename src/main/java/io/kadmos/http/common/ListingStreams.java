@@ -3,7 +3,6 @@ package io.kadmos.http.common;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
 
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.register.RangePage;
@@ -26,7 +25,7 @@ public final class ListingStreams {
     private final int maxKeys;
     private final KeyValueService service;
     private final Spools spools;
-    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+    private final SharedPool streams = new SharedPool();
 
     /** Lists at most {@code maxKeys} keys and folders per page. */
     public ListingStreams(int maxKeys, KeyValueService service, Spools spools) {
@@ -48,12 +47,10 @@ public final class ListingStreams {
     /** Sends a response of any length. A failure after its first byte breaks the connection. */
     public void stream(HttpServletRequest request, HttpServletResponse response, Spools.Source source)
             throws IOException {
-        if (!streams.tryAcquire()) {
-            throw new Problem(Kind.NOT_APPLIED, "this node is already streaming " + MAX_STREAMS + " listings; request"
-                    + " pages instead")
-                    .withHeader("Retry-After", "10");
-        }
-        try {
+        SharedPool.Claim place = streams.enter(request, MAX_STREAMS, () -> new Problem(Kind.NOT_APPLIED,
+                "this node is already streaming " + MAX_STREAMS + " listings; request pages instead")
+                .withHeader("Retry-After", "10"));
+        try (place) {
             ServedConnection.markStream(request, true);
             response.setHeader("X-Accel-Buffering", "no"); // nginx would hold lines back until its buffer is full
             spools.send(request, response, source);
@@ -62,8 +59,6 @@ public final class ListingStreams {
                 throw problem;
             }
             ServedConnection.abortResponse(request);
-        } finally {
-            streams.release();
         }
     }
 

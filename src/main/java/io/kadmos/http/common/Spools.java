@@ -13,8 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +29,7 @@ import io.kadmos.problem.Problem.Kind;
  */
 public final class Spools {
 
-    /** For all spools of a node together. */
+    /** For all spools of a node together, without the margin of a {@link SharedPool}. */
     public static final long MAX_BYTES = 256L << 20;
     /** Each file takes a descriptor. */
     static final int MAX_FILES = 32;
@@ -46,8 +44,8 @@ public final class Spools {
     private final Path directory;
     private final long maxBytes;
     private final LongSupplier bytesUntilReserve;
-    private final AtomicLong bytes = new AtomicLong();
-    private final Semaphore files = new Semaphore(MAX_FILES);
+    private final SharedPool bytes = new SharedPool();
+    private final SharedPool files = new SharedPool();
 
     /** Spools at most {@code maxBytes} at once into files in a directory, and leaves the volume's reserve free. */
     public Spools(Path directory, long maxBytes, LongSupplier bytesUntilReserve) {
@@ -79,7 +77,7 @@ public final class Spools {
         if (!isNeeded(request)) {
             return source.writeTo(response.getOutputStream());
         }
-        try (Spool spool = new Spool()) {
+        try (Spool spool = new Spool(request)) {
             boolean isComplete = source.writeTo(spool);
             InputStream body = spool.contents();
             response.setContentLengthLong(isComplete ? spool.size : spool.size + 1);
@@ -121,13 +119,19 @@ public final class Spools {
     private final class Spool extends OutputStream {
 
         private final ByteArrayOutputStream memory = new ByteArrayOutputStream();
+        private final SharedPool.Claim ownFile;
+        private final SharedPool.Claim ownBytes;
         private OutputStream target = memory;
         private @Nullable FileChannel file;
-        private boolean hasPermit;
         private long limit = maxBytes;
         private final long available = bytesUntilReserve.getAsLong();
         private long size;
         private long reserved;
+
+        Spool(HttpServletRequest request) {
+            ownFile = files.claim(request);
+            ownBytes = bytes.claim(request);
+        }
 
         @Override
         public void write(int one) throws IOException {
@@ -153,23 +157,21 @@ public final class Spools {
             if (file == null) {
                 open();
             }
-            long total = bytes.addAndGet(size - reserved);
-            reserved = size;
             if (size > limit) {
                 throw new SpoolException(new Problem(Kind.HTTP_VERSION, "this response exceeds the " + limit
                         + " bytes that the node spools for HTTP/1.0" + REMEDY).with("limit", limit));
             }
-            if (total > limit) {
+            if (!ownBytes.tryAdd(size - reserved, limit)) {
                 throw unavailable("other responses use the spool space");
             }
-            if (total > available || bytesUntilReserve.getAsLong() == 0) {
+            reserved = size;
+            if (bytes.used() > available || bytesUntilReserve.getAsLong() == 0) {
                 throw unavailable("the volume is full");
             }
         }
 
         private void open() throws IOException {
-            hasPermit = hasPermit || files.tryAcquire();
-            if (!hasPermit) {
+            if (!ownFile.tryAdd(1, MAX_FILES)) {
                 throw unavailable(MAX_FILES + " responses are being spooled");
             }
             limit = Math.min(maxBytes, Files.getFileStore(directory).getUsableSpace() / SHARE_OF_FREE_SPACE);
@@ -192,10 +194,8 @@ public final class Spools {
 
         @Override
         public void close() throws IOException {
-            bytes.addAndGet(-reserved);
-            if (hasPermit) {
-                files.release();
-            }
+            ownBytes.close();
+            ownFile.close();
             if (file != null) {
                 file.close();
             }

@@ -10,6 +10,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
@@ -55,6 +56,22 @@ final class SpoolsTest {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, " + LIMIT, Spools.MAX_FILES + ", " + (Spools.MEMORY_BYTES + 1)})
+    void aClientThatHoldsAllBytesOrFilesDoesNotBlockAnother(int responses, int size) throws IOException {
+        Spools spools = new Spools(directory, LIMIT, () -> Long.MAX_VALUE);
+        Spools.Source small = out -> {
+            out.write(new byte[Spools.MEMORY_BYTES + 1]);
+            return true;
+        };
+        Spools.Source whileFull = _ -> {
+            assertRejected(503, () -> send(spools, small));
+            assertThat(send(spools, "192.0.2.2", small).getContentLength()).isEqualTo(Spools.MEMORY_BYTES + 1);
+            return true;
+        };
+        assertThat(nested(spools, responses, size, whileFull).getContentLength()).isEqualTo(size);
+    }
+
     @Test
     void needsTheDiskOnlyForLongBodies() throws IOException {
         Spools spools = new Spools(directory.resolve("absent"), LIMIT, () -> Long.MAX_VALUE);
@@ -74,14 +91,25 @@ final class SpoolsTest {
 
     /** Keeps several responses spooled at the same time. */
     private static MockHttpServletResponse nested(Spools spools, int responses, int size) throws IOException {
+        return nested(spools, responses, size, _ -> true);
+    }
+
+    private static MockHttpServletResponse nested(Spools spools, int responses, int size, Spools.Source last)
+            throws IOException {
         return send(spools, out -> {
             out.write(new byte[size]);
-            return responses == 1 || nested(spools, responses - 1, size).getStatus() == 200;
+            return responses == 1 ? last.writeTo(out) : nested(spools, responses - 1, size, last).getStatus() == 200;
         });
     }
 
     private static MockHttpServletResponse send(Spools spools, Spools.Source source) throws IOException {
+        return send(spools, "192.0.2.1", source);
+    }
+
+    private static MockHttpServletResponse send(Spools spools, String client, Spools.Source source)
+            throws IOException {
         MockHttpServletRequest request = MockRequests.connected("GET", "/kv/");
+        request.setRemoteAddr(client);
         request.setProtocol("HTTP/1.0");
         MockHttpServletResponse response = new MockHttpServletResponse();
         spools.send(request, response, source);
