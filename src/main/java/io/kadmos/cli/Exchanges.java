@@ -1,8 +1,10 @@
 package io.kadmos.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,6 +13,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,9 @@ final class Exchanges {
     private static final long STORED_BYTES_PER_SECOND = 1 << 20;
     /** Keeps a retry within the ten minutes in which nodes recognize it. */
     private static final long MAX_STORING_SECONDS = 480;
+    private static final int MAX_ERROR_PAGE_BYTES = 8 << 10;
+    /** In the words of Tomcat, nginx and Go. */
+    private static final Pattern TLS_REQUIRED = Pattern.compile("requires TLS|to HTTPS port|to an HTTPS server");
 
     private final HttpClient client;
     private final Supplier<Optional<String>> token;
@@ -61,7 +68,23 @@ final class Exchanges {
                 .expectContinue(body != null && (body.length() < 0 || body.length() > SMALL_BODY_BYTES));
         HttpResponse<InputStream> response = await(client.sendAsync(builder.build(), BodyHandlers.ofInputStream()),
                 clock);
-        return new Response(url, response.statusCode(), response.headers(), new WatchedBody(response.body(), clock));
+        InputStream content = new WatchedBody(response.body(), clock);
+        boolean mayRequireTls = response.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST
+                && response.sslSession().isEmpty()
+                && !response.headers().firstValue("Content-Type").orElse("").contains("json");
+        return new Response(url, response.statusCode(), response.headers(),
+                mayRequireTls ? unlessTlsIsRequired(url, content) : content);
+    }
+
+    /** Reads the body of a 400, and returns it. @throws Failure if a TLS port has rejected plain HTTP with it */
+    private static InputStream unlessTlsIsRequired(String url, InputStream body) throws IOException {
+        try (body) {
+            byte[] text = body.readNBytes(MAX_ERROR_PAGE_BYTES);
+            if (TLS_REQUIRED.matcher(new String(text, StandardCharsets.ISO_8859_1)).find()) {
+                throw new Failure("the port of " + url + " requires TLS, so the URL must begin with https://");
+            }
+            return new ByteArrayInputStream(text);
+        }
     }
 
     private static BodyPublisher publisher(Request.@Nullable Body body, IdleClock clock) {

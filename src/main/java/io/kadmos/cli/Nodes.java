@@ -165,7 +165,9 @@ final class Nodes {
             return "unknown host";
         }
         if (failure instanceof SSLException) {
-            return "TLS failed (see --ca-file and --cert-file): " + Failure.describe(root);
+            return Failure.describe(root).contains("plaintext connection")
+                    ? "the port does not use TLS, so the URL must begin with http://"
+                    : "TLS failed (see --ca-file and --cert-file): " + Failure.describe(root);
         }
         return failure instanceof ConnectException
                 ? "cannot connect (is a node running there?)"
