@@ -7,6 +7,8 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -15,6 +17,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.access.issuer.Issuers;
 import io.kadmos.access.issuer.KeySource;
@@ -39,7 +45,7 @@ final class AuthenticatorTest {
 
     private final TestIssuer issuer = new TestIssuer("one");
     private final TestIssuer other = new TestIssuer("one");
-    private volatile Optional<TestIssuer> published = Optional.of(issuer);
+    private volatile Optional<JWKSet> published = Optional.of(issuer.keys());
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private final Authenticator node = start();
 
@@ -103,10 +109,40 @@ final class AuthenticatorTest {
         assertThat(node.failingIssuers()).isOne();
         node.replace(AccessTokens.parse(FILE));
         assertThat(check(issuer.sign(claims()))).isEqualTo("valid");
-        published = Optional.of(rotated);
+        published = Optional.of(rotated.keys());
         assertThat(check(rotated.sign(claims()))).isEqualTo("valid");
         assertThat(check(issuer.sign(claims()))).isEqualTo("signature");
         assertThat(node.failingIssuers()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"keys\":[]}", "{\"keys\":[{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"AQAB\"}]}"})
+    void anIssuerCanWithdrawItsLastUsableKey(String keys) throws ParseException {
+        assertThat(check(issuer.sign(claims()))).isEqualTo("valid");
+        published = Optional.of(JWKSet.parse(keys));
+        Object ofUnknownKey = check(new TestIssuer("two").sign(claims())); // causes a fetch
+        assertThat(check(issuer.sign(claims().subject("repo:shop:new")))).isEqualTo("signature");
+        assertThat(ofUnknownKey).isEqualTo("signature");
+        assertThat(node.failingIssuers()).isOne();
+    }
+
+    @Test
+    void acceptsAThumbprintThatTheKeySetDoesNotHave() {
+        var header = new JWSHeader.Builder(JWSAlgorithm.ES256).x509CertSHA256Thumbprint(Base64URL.encode(new byte[32]));
+        assertThat(check(issuer.sign(header, claims()))).isEqualTo("valid");
+        assertThat(check(other.sign(header, claims()))).isEqualTo("signature");
+    }
+
+    @Test
+    void theManualsGitHubIdentityAdmitsAPushButNoPullRequest() throws IOException {
+        String page = Files.readString(Path.of("docs/identities.md"));
+        int start = page.indexOf("issuers:\n");
+        node.replace(AccessTokens.parse(page.substring(start, page.indexOf("```", start))));
+        JWTClaimsSet.Builder job = claims().issuer("https://token.actions.githubusercontent.com")
+                .audience("kadmos-prod").claim("ref", "refs/heads/main");
+        assertThat(readable(job.claim("event_name", "push"))).containsExactly("tofu/prod/");
+        assertThat(readable(job.claim("event_name", "pull_request_target"))).isEmpty();
+        assertThat(readable(job.claim("event_name", "workflow_run"))).isEmpty();
     }
 
     @Test
@@ -177,8 +213,9 @@ final class AuthenticatorTest {
 
     private Authenticator start() {
         Issuers issuers = new Issuers(entry -> () -> new KeySource.Published(String.valueOf(entry.url()),
-                (entry.name().equals("other") ? other : published.orElseThrow(() -> new IOException("it is down")))
-                        .keys().toString()));
+                (entry.name().equals("other")
+                        ? other.keys()
+                        : published.orElseThrow(() -> new IOException("it is down"))).toString()));
         return new Authenticator(AccessTokens.parse(FILE), issuers, sessions(Keyring.of(OLD_SECRET), "cluster"),
                 () -> now);
     }

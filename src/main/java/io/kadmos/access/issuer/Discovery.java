@@ -2,6 +2,7 @@ package io.kadmos.access.issuer;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,6 +11,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -78,7 +80,10 @@ public final class Discovery implements KeySource {
             }
             return response.body();
         } catch (CompletionException e) {
-            throw new IOException(address + " cannot be read: " + e.getCause(), e);
+            boolean isUnreachable = e.getCause() instanceof SocketException || e.getCause() instanceof TimeoutException;
+            throw new IOException(address + " cannot be read: " + e.getCause() + (isUnreachable
+                    ? "; behind a proxy, set the Java options -Dhttps.proxyHost and -Dhttps.proxyPort"
+                    : ""), e);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.kadmos.access.issuer;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
@@ -112,8 +113,11 @@ public final class Issuers implements AutoCloseable {
     private static boolean isSigned(SignedJWT token, JWKSet keys) {
         DefaultJOSEProcessor<SecurityContext> processor = new DefaultJOSEProcessor<>();
         processor.setJWSTypeVerifier((_, _) -> {}); // issuers use several types; the audience sets the purpose
-        processor.setJWSKeySelector(
-                new JWSVerificationKeySelector<>(token.getHeader().getAlgorithm(), new ImmutableJWKSet<>(keys)));
+        // The selector would also match the token's certificate thumbprint, which a key set need not have.
+        JWSHeader key = new JWSHeader.Builder(token.getHeader().getAlgorithm()).keyID(token.getHeader().getKeyID())
+                .build();
+        var selector = new JWSVerificationKeySelector<>(key.getAlgorithm(), new ImmutableJWKSet<>(keys));
+        processor.setJWSKeySelector((_, context) -> selector.selectJWSKeys(key, context));
         try {
             processor.process(token, null);
             return true;

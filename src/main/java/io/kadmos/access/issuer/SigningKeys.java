@@ -96,29 +96,37 @@ final class SigningKeys implements AutoCloseable {
         }
     }
 
+    /** Returns whether the issuer has sent a key set. A set without a usable key withdraws the earlier keys too. */
     private boolean fetch() {
         try {
             KeySource.Published published = source.fetch();
             List<JWK> keys = JWKSet.parse(published.keySet()).toPublicJWKSet().getKeys().stream()
                     .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= MIN_RSA_BITS))
                     .toList();
-            if (keys.isEmpty()) {
-                throw new IOException("the key set has no ECDSA key and no RSA key of " + MIN_RSA_BITS + " bits");
-            }
-            if (known == null || isFailing()) {
-                LOG.info("the issuer {} ({}) has {} signing keys", name, published.issuer(), keys.size());
-            }
+            boolean isNews = known == null || isFailing();
             known = new Known(published.issuer(), new JWKSet(keys));
-            failure = null;
-        } catch (IOException | ParseException | RuntimeException e) { // top-level handler of this thread
-            String cause = Objects.toString(e.getMessage(), e.toString());
-            if (!cause.equals(failure) && !isClosed) {
-                LOG.warn("cannot fetch the signing keys of the issuer {}, so {}: {}", name,
-                        known == null ? "its tokens get 503" : "the previous keys stay in use", cause);
+            if (keys.isEmpty()) {
+                fail("its tokens get 401", "the key set has no ECDSA key and no RSA key of " + MIN_RSA_BITS + " bits");
+            } else {
+                failure = null;
+                if (isNews) {
+                    LOG.info("the issuer {} ({}) has {} signing keys", name, published.issuer(), keys.size());
+                }
             }
-            failure = cause;
+            return true;
+        } catch (IOException | ParseException | RuntimeException e) { // top-level handler of this thread
+            fail(known().filter(last -> !last.keys().isEmpty()).isPresent()
+                    ? "the previous keys stay in use"
+                    : "its tokens get 503", Objects.toString(e.getMessage(), e.toString()));
+            return false;
         }
-        return !isFailing();
+    }
+
+    private void fail(String consequence, String cause) {
+        if (!cause.equals(failure) && !isClosed) {
+            LOG.warn("cannot fetch the signing keys of the issuer {}, so {}: {}", name, consequence, cause);
+        }
+        failure = cause;
     }
 
     @Override
