@@ -24,11 +24,14 @@ public final class AccessTokens {
     private final List<Issuer> issuers;
     private final List<Identity> identities;
     private final AccessToken anonymous;
+    private final List<String> warnings;
 
     /** A static token, and the hash of its text. */
     record Hashed(Bytes sha256, AccessToken token) {}
 
-    AccessTokens(List<Hashed> tokens, List<Issuer> issuers, List<Identity> identities, List<AccessRule> anonymous) {
+    AccessTokens(List<Hashed> tokens, List<Issuer> issuers, List<Identity> identities, List<AccessRule> anonymous,
+            List<String> warnings) {
+        this.warnings = List.copyOf(warnings);
         this.tokens = List.copyOf(tokens);
         this.issuers = List.copyOf(issuers);
         this.identities = List.copyOf(identities);
@@ -56,6 +59,11 @@ public final class AccessTokens {
     /** Reads the text of a tokens file. @throws IllegalArgumentException with one line that says what is wrong */
     public static AccessTokens parse(String yaml) {
         return TokensFormat.parse(yaml);
+    }
+
+    /** What is valid but probably a mistake, each with its line. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     /** The number of tokens. */

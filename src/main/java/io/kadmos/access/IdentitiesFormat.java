@@ -86,7 +86,8 @@ record IdentitiesFormat(YamlEntries yaml, Function<Node, List<AccessRule>> rules
         Issuer issuer = issuers.stream().filter(each -> each.name().equals(wanted)).findFirst()
                 .orElseThrow(() -> yaml.invalid(yaml.member(node, "issuer"),
                         "issuer must be one of the names under issuers: "
-                                + issuers.stream().map(Issuer::name).toList()));
+                                + issuers.stream().map(Issuer::name).toList()
+                                + "; to remove an issuer, also remove its identities"));
         return new Identity(name, issuer, claims(yaml.member(node, "claims")),
                 YamlEntries.find(node, "session").map(this::session).orElse(null), rules.apply(node));
     }

@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.Tag;
 
 import io.kadmos.access.issuer.Issuer;
 import io.kadmos.dht.id.Key;
@@ -27,21 +24,19 @@ import io.kadmos.dht.record.Bytes;
  */
 final class TokensFormat {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TokensFormat.class);
     private static final int MAX_RULES = 64;
     private static final int SHA256_DIGITS = 64;
 
     private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
-    private static final Pattern PERCENT_ENCODED = Pattern.compile("%[0-9a-fA-F]{2}");
 
     private final YamlEntries yaml = new YamlEntries();
 
     private TokensFormat() {}
 
-    /** Also logs a warning for each prefix that is valid but probably matches no key. */
     static AccessTokens parse(String yaml) {
         Node root = YamlSyntax.parse(yaml)
-                .orElseThrow(() -> new IllegalArgumentException("the file is empty; it must have a list \"tokens\""));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the file is empty; write \"tokens: []\" for no tokens"));
         try {
             return new TokensFormat().file(root);
         } catch (IllegalArgumentException e) {
@@ -58,24 +53,28 @@ final class TokensFormat {
         var tokens = yaml.section(root, "tokens", "token", AccessTokens.MAX_TOKENS, this::token);
         IdentitiesFormat format = new IdentitiesFormat(yaml, this::rules);
         List<Issuer> issuers = format.issuers(root);
-        AccessTokens file = new AccessTokens(tokens, issuers, format.identities(root, issuers),
-                YamlEntries.find(root, "anonymous").map(this::anonymous).orElse(List.of()));
-        yaml.warnings().forEach(each -> LOG.warn("tokens file, {}", each));
-        return file;
+        List<Identity> identities = format.identities(root, issuers);
+        List<AccessRule> anonymous = YamlEntries.find(root, "anonymous").filter(node -> !YamlEntries.isEmpty(node))
+                .map(this::anonymous).orElse(List.of());
+        return new AccessTokens(tokens, issuers, identities, anonymous, yaml.warnings());
     }
 
     private List<AccessRule> anonymous(Node node) {
         yaml.requireOnly(node, "anonymous", List.of("read"));
         List<AccessRule> rules = yaml.list(node, "read", MAX_RULES).stream()
                 .map(each -> new AccessRule(prefix(each), Set.of(Permission.READ))).toList();
-        yaml.warnIf(rules.stream().anyMatch(rule -> rule.prefix().isEmpty()), node,
-                "the anonymous prefix \"\" lets anyone read every key");
+        if (rules.stream().anyMatch(rule -> rule.prefix().isEmpty())) {
+            yaml.warn(node, "the anonymous prefix \"\" lets anyone read every key");
+        }
         return rules;
     }
 
     private AccessTokens.Hashed token(Node node) {
         yaml.requireOnly(node, "a token", List.of("name", "sha256", "rules", "expires"));
         String name = yaml.name(node);
+        if (YamlEntries.find(node, "sha256").filter(hash -> !YamlEntries.isEmpty(hash)).isEmpty()) {
+            throw yaml.invalid(node, "sha256 is missing; to revoke a token, remove its whole entry");
+        }
         String sha256 = yaml.text(node, "sha256");
         if (!SHA256.matcher(sha256).matches()) {
             throw yaml.invalid(yaml.member(node, "sha256"), "sha256 must be 64 hexadecimal digits, but has "
@@ -121,7 +120,7 @@ final class TokensFormat {
     }
 
     private String prefix(Node node) {
-        if (node.getTag().equals(Tag.NULL)) {
+        if (YamlEntries.isEmpty(node)) {
             throw yaml.invalid(node, "prefix has no value; write \"\" for all keys");
         }
         String prefix = YamlEntries.asText(node)
@@ -132,16 +131,7 @@ final class TokensFormat {
         if (prefix.startsWith("/kv/")) {
             throw yaml.invalid(node, "prefix must not begin with /kv/: it is compared with the key, not with the path");
         }
-        yaml.warnIf(prefix.startsWith("/"), node,
-                "prefix begins with a slash, but the key of /kv/carts/1 is carts/1; remove the slash");
-        yaml.warnIf(prefix.contains("*"), node,
-                "* is not a wildcard in a prefix; write carts/ for all keys below carts/, and \"\" for all keys");
-        yaml.warnIf(PERCENT_ENCODED.matcher(prefix).find(), node,
-                "prefix is not percent-decoded; write the characters of the key itself");
-        yaml.warnIf(!prefix.strip().equals(prefix), node,
-                "prefix begins or ends with white space, which keys must match");
-        yaml.warnIf(YamlSyntax.INVISIBLE.matcher(prefix).find(), node,
-                "prefix has a no-break space or another invisible character, which keys must match");
+        PrefixMistakes.of(prefix).forEach(warning -> yaml.warn(node, warning));
         return prefix;
     }
 }

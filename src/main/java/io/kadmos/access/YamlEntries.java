@@ -64,10 +64,8 @@ final class YamlEntries {
         return warnings;
     }
 
-    void warnIf(boolean condition, Node node, String warning) {
-        if (condition) {
-            warnings.add(position(node) + warning);
-        }
+    void warn(Node node, String warning) {
+        warnings.add(position(node) + warning);
     }
 
     void requireUnique(Node mapping, String name, String value) {
@@ -90,8 +88,12 @@ final class YamlEntries {
         }
     }
 
+    /** A list without a value is empty, because that is what remains when an operator deletes its last entry. */
     List<Node> list(Node mapping, String name, int max) {
         Node node = member(mapping, name);
+        if (isEmpty(node)) {
+            return List.of();
+        }
         if (node instanceof SequenceNode list && list.getValue().size() <= max) {
             return list.getValue();
         }
@@ -112,6 +114,10 @@ final class YamlEntries {
                 ? mapping.getValue().stream().filter(each -> asText(each.getKeyNode()).equals(Optional.of(name)))
                         .map(NodeTuple::getValueNode).findFirst()
                 : Optional.empty();
+    }
+
+    static boolean isEmpty(Node node) {
+        return node.getTag().equals(Tag.NULL);
     }
 
     static Optional<String> asText(Node node) {

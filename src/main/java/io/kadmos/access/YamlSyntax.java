@@ -1,8 +1,10 @@
 package io.kadmos.access;
 
 import java.io.StringReader;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,6 +15,11 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionEndEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.reader.ReaderException;
 
@@ -27,6 +34,7 @@ public final class YamlSyntax {
     private static final Pattern QUOTED_OR_COMMENT = Pattern.compile("\"[^\"]*\"|'[^']*'|(?:^| )#.*");
     private static final Pattern POSITION = Pattern.compile("line (\\d+)");
     private static final int MAX_CHARACTERS = 1 << 20;
+    private static final int MAX_DEPTH = new LoaderOptions().getNestingDepthLimit() + 1;
     private static final List<Cause> CAUSES = List.of(
             new Cause("(TAB)", "indentation must use spaces, not tabs"),
             new Cause("duplicate key", "a member appears twice"),
@@ -46,12 +54,16 @@ public final class YamlSyntax {
 
     /** The root of a document; empty if there is none. @throws IllegalArgumentException with one line */
     public static Optional<Node> parse(String text) {
+        Optional<Mark> cycle;
         try {
-            // Only loading finds duplicate members and unsafe tags.
-            new Yaml(new SafeConstructor(options())).load(text);
-            LoaderOptions merging = options();
-            merging.setMergeOnCompose(true);
-            return Optional.ofNullable(new Yaml(merging).compose(new StringReader(text)));
+            cycle = firstCycle(text);
+            if (cycle.isEmpty()) {
+                // Only loading finds duplicate members and unsafe tags.
+                new Yaml(new SafeConstructor(options())).load(text);
+                LoaderOptions merging = options();
+                merging.setMergeOnCompose(true);
+                return Optional.ofNullable(new Yaml(merging).compose(new StringReader(text)));
+            }
         } catch (MarkedYAMLException e) {
             throw withInvisibleCharacter(text, new IllegalArgumentException(describe(e), e));
         } catch (ReaderException e) {
@@ -63,6 +75,29 @@ public final class YamlSyntax {
             throw new IllegalArgumentException("invalid YAML: a value does not fit its tag, or the file has too many"
                     + " aliases, too deep a nesting or more than " + MAX_CHARACTERS + " characters", e);
         }
+        throw new IllegalArgumentException(position(cycle.get())
+                + "invalid YAML: an alias must not be inside the entry that its anchor names");
+    }
+
+    /** The first alias that is inside the collection that it names. SnakeYAML would merge it into itself forever. */
+    private static Optional<Mark> firstCycle(String text) {
+        Map<String, Integer> openAnchors = new HashMap<>(); // with their depth
+        int depth = 0;
+        for (Event event : new Yaml(options()).parse(new StringReader(text))) {
+            switch (event) {
+                case AliasEvent alias when openAnchors.containsKey(alias.getAnchor()) -> {
+                    return Optional.of(alias.getStartMark());
+                }
+                case CollectionStartEvent start -> openAnchors.put(Objects.toString(start.getAnchor(), ""), ++depth);
+                case CollectionEndEvent _ -> openAnchors.values().remove(depth--);
+                case ScalarEvent scalar -> openAnchors.remove(scalar.getAnchor());
+                default -> {}
+            }
+            if (depth > MAX_DEPTH) {
+                break; // loading rejects it
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -104,8 +139,12 @@ public final class YamlSyntax {
         Mark mark = context.contains("quoted scalar") || context.contains("simple key")
                 ? failure.getContextMark()
                 : failure.getProblemMark();
-        return (mark == null ? "" : "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1) + ": ")
+        return (mark == null ? "" : position(mark))
                 + "invalid YAML" + CAUSES.stream().filter(each -> message.contains(each.phrase())).findFirst()
                         .map(each -> ": " + each.meaning()).orElse("");
+    }
+
+    private static String position(Mark mark) {
+        return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1) + ": ";
     }
 }

@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.LogLines;
 import io.kadmos.dht.id.Key;
 
-@Isolated("it reads the log")
 final class TokensFormatTest {
 
     /** printf 'let me in' | sha256sum */
@@ -96,6 +95,38 @@ final class TokensFormatTest {
         assertThatThrownBy(() -> AccessTokens.parse("\n# nothing\n")).hasMessageStartingWith("the file is empty");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"tokens:", "issuers:\nidentities:\n  # - name: removed", "anonymous:",
+            "anonymous:\n  read:"})
+    void acceptsASectionWhoseLastEntryWasRemoved(String file) {
+        AccessTokens tokens = AccessTokens.parse(file);
+        assertThat(tokens.count()).isZero();
+        assertThat(tokens.anonymous().rules()).isEmpty();
+    }
+
+    @Test
+    void aTokenWhoseLastRuleOrPermissionWasRemovedAllowsNothing() {
+        for (String rules : List.of("", "[{prefix: a/, allow: }]")) {
+            assertThat(AccessTokens.parse("tokens: [{name: a, sha256: %s, rules: %s}]".formatted(HASH, rules))
+                    .find("let me in").orElseThrow().readable()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"&team {<<: *team, name: copy}", "&team {<<: [*team]}", "&a {<<: &b {<<: *a}}",
+            "&a {rules: [*a]}"})
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void rejectsAnEntryThatContainsItself(String entry) {
+        assertThatThrownBy(() -> AccessTokens.parse("tokens:\n  - " + entry)).hasMessageStartingWith("line 2, column ")
+                .hasMessageEndingWith("an alias must not be inside the entry that its anchor names");
+    }
+
+    @Test
+    void acceptsAnAnchorThatIsDefinedAgainInsideItsEntry() {
+        assertThat(AccessTokens.parse("tokens: &a [{name: &a b, sha256: %s, rules: [{prefix: *a , allow: [read]}]}]"
+                .formatted(HASH)).find("let me in").orElseThrow().readable()).containsExactly("b");
+    }
+
     @Test
     void followsAnchorsAndMergeKeys() {
         AccessTokens tokens = AccessTokens.parse("""
@@ -108,13 +139,20 @@ final class TokensFormatTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"/carts/ | begins with a slash", "carts/* | * is not a wildcard",
-            "carts%2F | is not percent-decoded", "'carts/ ' | white space"})
+            "carts%2F | is not percent-decoded", "'carts/ ' | white space",
+            "https://kv.example/kv/carts/ | looks like a URL", "localhost:8080/kv/carts/ | looks like a URL",
+            "users/${sub}/ | not substituted", "users/{{ sub }}/ | not substituted", "$USER/ | not substituted"})
     void warnsAboutAPrefixThatProbablyMatchesNoKey(String prefix, String warning) {
         String file = FILE.replace("prefix: carts/\n", "prefix: \"" + prefix + "\"\n");
-        assertThat(LogLines.warnings(TokensFormat.class.getName(),
-                () -> assertThat(AccessTokens.parse(file).find("let me in").orElseThrow().readable())
-                        .containsExactly(prefix)))
-                .singleElement().asString().contains("line 5, token shop", warning);
+        AccessTokens tokens = AccessTokens.parse(file);
+        assertThat(tokens.find("let me in").orElseThrow().readable()).containsExactly(prefix);
+        assertThat(tokens.warnings()).singleElement().asString().contains("line 5, token shop", warning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"example.com/", "team/kv/", "kv/", "Outer$Inner/", "{user}/", "urn:a:b/", "100%/"})
+    void doesNotWarnAboutAnUnusualPrefix(String prefix) {
+        assertThat(PrefixMistakes.of(prefix)).isEmpty();
     }
 
     @Test

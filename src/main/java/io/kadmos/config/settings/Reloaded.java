@@ -1,9 +1,12 @@
 package io.kadmos.config.settings;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Files that a setting names and that an operator may replace while the node runs. Invalid files abort startup. Later,
  * the last valid content stays in use and the error is logged once. A change is applied only after two consecutive
- * reads return the same content, so that a half-written file is not used. Not thread-safe.
+ * reads return the same content, so that a half-written file is not used.
+ * One thread at a time polls; any thread may read the state.
  *
  * @param <C> the content of the files, comparable by {@code equals}
  * @param <T> the parsed content; its {@code toString} is logged
@@ -19,14 +23,19 @@ import org.slf4j.LoggerFactory;
 public final class Reloaded<C, T> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
+    private static final int MAX_WARNINGS = 32;
 
     private final String setting;
     private final Supplier<C> files;
     private final Function<C, T> parser;
+    private final Function<T, List<String>> checker;
     private final T first;
     private Seen<C> latest;
     private Seen<C> handled;
     private volatile @Nullable String error;
+    /** Set while a poll hangs. */
+    private volatile @Nullable String delay;
+    private volatile List<String> warnings = List.of();
 
     /** The result of one read. */
     private sealed interface Seen<C> {
@@ -36,13 +45,16 @@ public final class Reloaded<C, T> {
         record Problem<C>(String message) implements Seen<C> {}
     }
 
-    private Reloaded(String setting, Supplier<C> files, Function<C, T> parser, C contents) {
+    private Reloaded(String setting, Supplier<C> files, Function<C, T> parser, Function<T, List<String>> checker) {
+        C contents = files.get();
+        this.checker = checker;
         this.setting = setting;
         this.files = files;
         this.parser = parser;
         this.first = parser.apply(contents);
         this.handled = new Seen.Contents<>(contents);
         this.latest = handled;
+        check(first);
     }
 
     /**
@@ -54,8 +66,14 @@ public final class Reloaded<C, T> {
      * @throws SettingException if the files are invalid
      */
     public static <C, T> Reloaded<C, T> read(String setting, Supplier<C> files, Function<C, T> parser) {
+        return read(setting, files, parser, _ -> List.of());
+    }
+
+    /** The same, with a function that returns the warnings about valid content. */
+    public static <C, T> Reloaded<C, T> read(String setting, Supplier<C> files, Function<C, T> parser,
+            Function<T, List<String>> checker) {
         try {
-            return new Reloaded<>(setting, files, parser, files.get());
+            return new Reloaded<>(setting, files, parser, checker);
         } catch (IllegalArgumentException e) {
             throw new SettingException(setting + " is not valid: " + e.getMessage());
         }
@@ -92,15 +110,55 @@ public final class Reloaded<C, T> {
             T parsed = parser.apply(contents);
             changed.accept(parsed);
             error = null;
+            check(parsed);
             LOG.info("{} has changed and is in force: {}", setting, parsed);
         } catch (IllegalArgumentException e) {
             refuse(String.valueOf(e.getMessage()));
         }
     }
 
-    /** Why the present content of the files is not in force. Callable from any thread. */
+    private void check(T parsed) {
+        List<String> all = checker.apply(parsed);
+        warnings = all.size() <= MAX_WARNINGS
+                ? all
+                : Stream.concat(all.stream().limit(MAX_WARNINGS),
+                        Stream.of((all.size() - MAX_WARNINGS) + " more warnings")).toList();
+        warnings.forEach(each -> LOG.warn("{}: {}", setting, each));
+    }
+
+    /** The setting's name and value. */
+    public String setting() {
+        return setting;
+    }
+
+    /** Why the present content of the files is not in force, or may not be. */
     public Optional<String> error() {
-        return Optional.ofNullable(error);
+        return Optional.ofNullable(delay).or(() -> Optional.ofNullable(error));
+    }
+
+    /** The warnings about the content that is in force. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    /** Reports a poll that hangs, until {@link #reportFinished}. */
+    void reportUnfinished(Duration time) {
+        delay = "a reload has not finished within " + time.toSeconds() + " seconds; make sure that it can be read"
+                + " without blocking, and restart the node if this continues";
+        LOG.warn("{}: the node keeps the previous content, because {}", setting, delay);
+    }
+
+    void reportFinished() {
+        if (delay != null) {
+            delay = null;
+            LOG.info("{}: the delayed reload has finished", setting);
+        }
+    }
+
+    /** Reports a poll that has thrown, until the next valid change. */
+    void reportFailure(Throwable thrown) {
+        error = "the reload has failed with " + thrown.getClass().getSimpleName() + "; see the node's log";
+        LOG.error("cannot reload {}", setting, thrown);
     }
 
     private void refuse(String problem) {

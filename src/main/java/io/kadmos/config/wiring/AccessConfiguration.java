@@ -93,7 +93,7 @@ class AccessConfiguration {
             AccessMeters meters) {
         Path file = Path.of(Objects.requireNonNull(settings.http().auth().tokensFile(), "checked with the settings"));
         var tokens = Reloaded.read("kadmos.http.auth.tokens-file=" + file,
-                () -> SettingFiles.text(file, MAX_FILE_BYTES), AccessTokens::parse);
+                () -> SettingFiles.text(file, MAX_FILE_BYTES), AccessTokens::parse, AccessTokens::warnings);
         var authenticator = new Authenticator(tokens.first(),
                 new Issuers(new IssuerSources(settings.kubernetes(), parts.environment(), file)::of),
                 parts.sessions().apply(parts.keyring().keyring()), new ClusterClock(parts.node()));

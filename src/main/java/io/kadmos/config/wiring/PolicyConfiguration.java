@@ -7,6 +7,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import io.kadmos.access.PrefixMistakes;
 import io.kadmos.config.limits.HeapShares;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.ReloadTimer;
@@ -17,6 +18,7 @@ import io.kadmos.observability.PrefixMeters;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.policy.Policies;
+import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;
 
 /** Wires the prefix policies, and reloads them when their file changes. */
@@ -44,7 +46,8 @@ class PolicyConfiguration {
             return () -> {};
         }
         var policies = Reloaded.read("kadmos.policies.file=" + file,
-                () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse);
+                () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse,
+                parsed -> PrefixMistakes.quoting(parsed.all().stream().map(Policy::prefix).toList()));
         enforcer.reportFileErrors(policies::error);
         double reserve = settings.storage().cacheReserve().fraction();
         Consumer<Policies> apply = next -> {

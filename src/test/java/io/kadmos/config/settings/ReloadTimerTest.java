@@ -1,0 +1,53 @@
+package io.kadmos.config.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class ReloadTimerTest {
+
+    @AutoClose
+    private final ReloadTimer timer = new ReloadTimer(Duration.ofMillis(10));
+    private final List<String> changes = new CopyOnWriteArrayList<>();
+    private volatile String file = "first";
+
+    @Test
+    void reportsAReloadThatHangsAndContinuesTheOthers() {
+        CompletableFuture<String> hanging = new CompletableFuture<>();
+        Reloaded<String, String> stuck = watch(text -> text.equals("first") ? text : hanging.join());
+        watch(Function.identity());
+        file = "second";
+        await().untilAsserted(() -> assertThat(stuck.error().orElse("")).startsWith("a reload has not finished"));
+        file = "third";
+        await().until(() -> changes.contains("third"));
+        hanging.complete("late");
+        await().until(() -> changes.contains("late") && stuck.error().isEmpty());
+    }
+
+    @Test
+    void reportsAReloadThatThrowsUntilTheNextValidChange() {
+        Reloaded<String, String> files = watch(text -> {
+            if (text.equals("deep")) {
+                throw new StackOverflowError();
+            }
+            return text;
+        });
+        file = "deep";
+        await().untilAsserted(() -> assertThat(files.error().orElse("")).contains("StackOverflowError"));
+        file = "second";
+        await().until(() -> changes.contains("second") && files.error().isEmpty());
+    }
+
+    private Reloaded<String, String> watch(Function<String, String> parser) {
+        Reloaded<String, String> files = Reloaded.read("kadmos.file=a", () -> file, parser);
+        timer.watch(files, changes::add);
+        return files;
+    }
+}
