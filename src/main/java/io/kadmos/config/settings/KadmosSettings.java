@@ -95,7 +95,8 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param name Cluster name, the same on all nodes. Range: 1 to 253 letters, digits, dots, hyphens and underscores,
      *        beginning with a letter or digit.
      * @param initialMembers Comma-separated names of the nodes that bootstrap the cluster. Ignored after bootstrap. If
-     *        empty, a node without seeds bootstraps alone, and a node with seeds only joins. Range: at most 255 names.
+     *        empty, a node without seeds bootstraps alone, and a node with seeds only joins. A sole initial member
+     *        joins the cluster of its seeds, if one of them responds within 10 seconds. Range: at most 255 names.
      * @param secret Secret that encrypts and authenticates traffic between nodes, the same on all nodes. A node with
      *        seeds or other initial members requires it, unless kadmos.cluster.keyring-dir or kadmos.peer.insecure is
      *        set. A single node generates its own 256-bit secret and stores it as peer-secret (mode 0600) in its data

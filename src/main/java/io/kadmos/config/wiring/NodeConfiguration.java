@@ -222,7 +222,7 @@ class NodeConfiguration {
         KademliaSettings paper = KademliaSettings.DEFAULT;
         return new NodeSettings(
                 new BootstrapPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
-                        SlotSpace.DEFAULT),
+                        SlotSpace.DEFAULT, !settings.peer().seeds().isEmpty()),
                 new KademliaSettings(settings.kademlia().k(), settings.kademlia().alpha(), paper.replacements(),
                         paper.bucketRefresh(), paper.callTimeout()),
                 MembershipSettings.DEFAULT,

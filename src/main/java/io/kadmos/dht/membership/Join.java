@@ -33,6 +33,8 @@ final class Join {
     /** Maximum number of seed addresses contacted in one attempt. */
     static final int MAX_SEEDS = 64;
     private static final int MAX_OWN_ENDPOINTS = 16;
+    /** How long seeds get to respond. A lonely node makes at least four attempts in this time. */
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(10);
 
     private final Id self;
     private final AddressBook book;
@@ -47,6 +49,8 @@ final class Join {
 
     private Duration backoff;
     private boolean hasJoined;
+    private List<Endpoint> resolvedSeeds = List.of();
+    private @Nullable Duration firstResolvedAt;
     private @Nullable Timer timer;
 
     Join(Id self, AddressBook book, Handshake hello, LookupDriver lookups, BucketUpkeep upkeep, Context context) {
@@ -99,6 +103,17 @@ final class Join {
         }
     }
 
+    /** Whether every seed has responded, or has had enough time to respond. */
+    boolean hasAskedSeeds() {
+        return (!resolvedSeeds.isEmpty() && resolvedSeeds.stream().allMatch(this::hasResponded))
+                || (firstResolvedAt != null
+                        && context.loop().uptime().minus(firstResolvedAt).compareTo(SEED_TIMEOUT) >= 0);
+    }
+
+    private boolean hasResponded(Endpoint seed) {
+        return ownEndpoints.contains(seed) || book.isKnownAt(seed);
+    }
+
     /** Whether this node hears from no other node, or does not know a node that the bootstrap needs. */
     private boolean isLonely() {
         return book.heardCount() == 0 || (wanted.isUrgent() && !unknown().isEmpty());
@@ -138,8 +153,9 @@ final class Join {
     }
 
     private void contactSeeds(List<Endpoint> seeds) {
-        seeds.stream().distinct().limit(MAX_SEEDS)
-                .filter(seed -> !ownEndpoints.contains(seed) && !book.isKnownAt(seed))
+        resolvedSeeds = seeds.stream().distinct().limit(MAX_SEEDS).toList();
+        firstResolvedAt = firstResolvedAt == null ? context.loop().uptime() : firstResolvedAt;
+        resolvedSeeds.stream().filter(seed -> !hasResponded(seed))
                 .forEach(seed -> hello.initiate(Contact.unidentified(seed)));
     }
 

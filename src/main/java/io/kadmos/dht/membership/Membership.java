@@ -92,7 +92,7 @@ public final class Membership {
         join = new Join(self.id(), book, hello, lookups, upkeep,
                 new Join.Context(context, settings, new FromBootstrap()));
         bootstrap = new Bootstrap(self, plan, book, settings,
-                new Bootstrap.Context(context, this::introduction, this::decided));
+                new Bootstrap.Context(context, this::introduction, this::decided, this::seedsKnowNoCluster));
         paths = new PathProbes(book, settings, context);
     }
 
@@ -381,6 +381,11 @@ public final class Membership {
                 + self.clusterName() + ": cluster id " + theirs + ", here " + ours
                 + "; separately bootstrapped clusters must not contact each other: change the name or seeds of one";
         identityConflicts.otherCluster(explanation).ifPresent(listeners.conflict());
+    }
+
+    private boolean seedsKnowNoCluster() {
+        return join.hasAskedSeeds() && identityConflicts.nameTaken().isEmpty()
+                && book.peers().stream().allMatch(peer -> peer.introduction().clusterId() == null);
     }
 
     private void decided(Bootstrap.Decision decision) {

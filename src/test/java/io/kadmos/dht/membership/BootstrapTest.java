@@ -36,6 +36,54 @@ class BootstrapTest {
     }
 
     @Test
+    void aSoleMemberThatLosesItsDiskJoinsTheClusterOfItsSeeds() {
+        for (long seed = 0; seed < RUNS; seed++) {
+            MembershipFixture town = new MembershipFixture(seed);
+            List<Resident> residents = List.of(town.settle("ada", 0, List.of("ada"), SEEDS.subList(0, 3)),
+                    town.settle("bob", 1, List.of(), SEEDS), town.settle("cyd", 2, List.of(), SEEDS));
+            residents.forEach(Resident::start);
+            town.loop.run(LONG);
+            Resident ada = residents.getFirst();
+            ada.crash();
+            ada.loseDisk();
+            ada.bootstrapped.clear();
+            ada.moveTo(town.random.nextBoolean() ? 0 : 3);
+            town.network.lose(town.random.nextDouble(0.1));
+            town.loop.run(randomUpTo(town, 10));
+            ada.start();
+            town.loop.run(LONG);
+            assertOneBootstrapRecord(seed, residents);
+        }
+    }
+
+    @Test
+    void aSoleMemberDoesNotBootstrapWhileItsNameIsTaken() {
+        MembershipFixture town = new MembershipFixture(1);
+        town.settle("ada", 0, List.of("ada"), List.of()).start();
+        town.settle("bob", 1, List.of(), SEEDS).start();
+        town.loop.run(LONG);
+        Resident twin = town.settle("ada", 2, List.of("ada"), List.of(MembershipFixture.endpoint(1)));
+        twin.start();
+        town.loop.run(LONG);
+        assertThat(twin.bootstrapped).isEmpty();
+    }
+
+    @Test
+    void aSoleMemberWaitsOnlyForSeedsThatDoNotRespond() {
+        MembershipFixture town = new MembershipFixture(1);
+        Resident ownSeed = town.settle("ada", 0, List.of("ada"), SEEDS.subList(0, 1));
+        Resident silentSeed = town.settle("bob", 1, List.of("bob"), SEEDS.subList(1, 3));
+        ownSeed.start();
+        silentSeed.start();
+        town.loop.run(Duration.ofSeconds(1));
+        assertThat(ownSeed.bootstrapped).hasSize(1);
+        town.loop.run(Duration.ofSeconds(8));
+        assertThat(silentSeed.bootstrapped).isEmpty();
+        town.loop.run(Duration.ofSeconds(3));
+        assertThat(silentSeed.bootstrapped).hasSize(1);
+    }
+
+    @Test
     void allMembersBootstrapOneClusterInAnyOrderAndUnderLoss() {
         for (long seed = 0; seed < RUNS; seed++) {
             MembershipFixture town = new MembershipFixture(seed);
@@ -185,8 +233,9 @@ class BootstrapTest {
         MembershipFixture town = new MembershipFixture(8);
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
         Resident bob = town.settle("bob", 1, List.of("bob"), List.of(MembershipFixture.endpoint(0)));
-        ada.start();
         bob.start();
+        town.loop.run(LONG);
+        ada.start();
         town.loop.run(Duration.ofSeconds(10));
         assertThat(ada.conflicts).isNotEmpty().first().asString().contains("bob", "another cluster");
         assertThat(bob.conflicts).isNotEmpty();

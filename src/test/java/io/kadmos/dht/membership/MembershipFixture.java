@@ -48,7 +48,8 @@ public final class MembershipFixture {
 
     /** Creates a node with an empty disk and the given initial members and seed addresses. */
     Resident settle(String name, int house, List<String> initialMembers, List<Endpoint> seeds) {
-        return new Resident(name, house, new BootstrapPlan(initialMembers, 3, SlotSpace.DEFAULT), seeds);
+        return new Resident(name, house, new BootstrapPlan(initialMembers, 3, SlotSpace.DEFAULT, !seeds.isEmpty()),
+                seeds);
     }
 
     /** One node, across all its restarts. */

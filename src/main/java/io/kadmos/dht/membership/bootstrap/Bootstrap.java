@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class Bootstrap {
     private final MembershipContext context;
     private final MembershipSettings settings;
     private final Consumer<Decision> decisions;
+    private final BooleanSupplier seedsKnowNoCluster;
 
     private final BootstrapMember member;
     private final CoordinatorCheck coordinatorCheck;
@@ -79,6 +81,7 @@ public final class Bootstrap {
         this.context = context.membership();
         this.settings = settings;
         this.decisions = context.decisions();
+        this.seedsKnowNoCluster = context.seedsKnowNoCluster();
         this.member = new BootstrapMember(self, plan, this.context.metadata().coordinator());
         this.coordinatorCheck = new CoordinatorCheck(this.context, context.introduction(), settings.callTimeout());
         this.round = new BootstrapRound(self, plan, this.context.profile().supported());
@@ -90,9 +93,10 @@ public final class Bootstrap {
      *
      * @param introduction supplies this node's current introduction
      * @param decisions receives every decision, on the event loop
+     * @param seedsKnowNoCluster whether the seeds have been asked, and no node has reported an existing cluster
      */
     public record Context(MembershipContext membership, Supplier<Introduction> introduction,
-            Consumer<Decision> decisions) {}
+            Consumer<Decision> decisions, BooleanSupplier seedsKnowNoCluster) {}
 
     /** An outcome of the bootstrap. */
     public sealed interface Decision {
@@ -222,6 +226,9 @@ public final class Bootstrap {
     }
 
     private void tick() {
+        if (plan.asksSeedsFirst()) {
+            tryToForm();
+        }
         if (isCoordinator && !isAdopting) {
             others().stream().filter(peer -> !acknowledged.contains(peer.id())).forEach(this::address);
         }
@@ -295,7 +302,7 @@ public final class Bootstrap {
     }
 
     private void tryToForm() {
-        if (isCoordinator && isBlank()) {
+        if (isCoordinator && isBlank() && (!plan.asksSeedsFirst() || seedsKnowNoCluster.getAsBoolean())) {
             round.bootstrapRecord().ifPresent(bootstrapped -> adopt(bootstrapped, () -> {}));
         }
     }

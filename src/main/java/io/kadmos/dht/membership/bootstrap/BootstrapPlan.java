@@ -18,8 +18,14 @@ import io.kadmos.dht.record.SlotSpace;
  *
  * @param initialMembers the names of the initial members, sorted and distinct; empty on a node that only joins
  * @param replicationFactor the target number of members per slot
+ * @param hasSeeds whether this node has seeds, which a sole initial member asks before it bootstraps (protocol.md F7)
  */
-public record BootstrapPlan(List<String> initialMembers, int replicationFactor, SlotSpace slots) {
+public record BootstrapPlan(List<String> initialMembers, int replicationFactor, SlotSpace slots, boolean hasSeeds) {
+
+    /** A plan in which a sole initial member bootstraps immediately. */
+    public BootstrapPlan(List<String> initialMembers, int replicationFactor, SlotSpace slots) {
+        this(initialMembers, replicationFactor, slots, false);
+    }
 
     /** Sorts the names, removes duplicates and checks all limits. */
     public BootstrapPlan {
@@ -31,6 +37,11 @@ public record BootstrapPlan(List<String> initialMembers, int replicationFactor, 
         if (replicationFactor < 1 || replicationFactor > Configuration.MAX_MEMBERS) {
             throw new IllegalArgumentException("replication factor out of range: " + replicationFactor);
         }
+    }
+
+    /** Whether this node must ask its seeds for an existing cluster, because no other initial member can report one. */
+    boolean asksSeedsFirst() {
+        return hasSeeds && initialMembers.size() == 1;
     }
 
     /**
