@@ -28,12 +28,16 @@ function show(cluster, nodes) {
   element('cluster-name').textContent = cluster.cluster.name;
   element('viewpoint').textContent = `seen from ${cluster.self.name}`;
   document.title = `${cluster.self.name} · Kadmos`;
-  if (slots.underReplicated > 0 || slots.moving > 0) {
+  if (cluster.cluster.id === null) {
+    health('keys unavailable: not in a cluster yet', 'bad');
+  } else if (slots.withoutQuorum > 0) {
+    health(`keys unavailable: ${slots.withoutQuorum} slots without a quorum`, 'bad');
+  } else if (slots.underReplicated > 0 || slots.moving > 0) {
     health(slots.underReplicated > 0 ? `${slots.underReplicated} slots under-replicated` : `${slots.moving} slots moving`, 'warn');
   } else if (cluster.brokenLinks.length > 0) {
     health('broken link', 'warn');
   } else {
-    health(slots.active === slots.total ? 'healthy' : 'bootstrapping', slots.active === slots.total ? 'good' : 'warn');
+    health('healthy', 'good');
   }
   face.show(cluster, nodes);
   keys.follow(nodes);

@@ -80,10 +80,14 @@ export class Face {
 
   /** Draws the cluster: the summary in the centre, and every node. */
   show(cluster, nodes) {
-    const { total, active, underReplicated } = cluster.slots;
-    this.summary = underReplicated > 0
-      ? [`${total - underReplicated} / ${total}`, `slots have all ${cluster.replicationFactor} replicas`]
-      : [`${active} / ${total}`, 'slots are active'];
+    const { total, active, underReplicated, withoutQuorum } = cluster.slots;
+    if (withoutQuorum > 0) {
+      this.summary = [`${total - withoutQuorum} / ${total}`, 'slots are available'];
+    } else if (underReplicated > 0) {
+      this.summary = [`${total - underReplicated} / ${total}`, `slots have all ${cluster.replicationFactor} replicas`];
+    } else {
+      this.summary = [`${active} / ${total}`, 'slots are active'];
+    }
     this.writeCentre();
     const labels = spread(nodes.map(node => angle(node.id)));
     const most = d3.max(nodes, node => node.slots) || 1;

@@ -111,6 +111,29 @@ final class ConsoleIT {
     }
 
     @Test
+    void isRedWhileKeysAreUnavailable() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES.subList(0, 2))) {
+            ProcessNode first = cluster.addInitialMember("node-1", ProcessCluster.SECRET);
+            first.start();
+            first.await("forming");
+            Page page = browser.open(1360, 900, ColorScheme.LIGHT);
+            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
+            page.navigate("http://" + first.address() + "/");
+            assertThat(page.locator("#health.bad")).hasText("keys unavailable: not in a cluster yet");
+
+            ProcessNode second = cluster.addInitialMember("node-2", ProcessCluster.SECRET);
+            second.start();
+            second.awaitReady();
+            assertThat(page.locator("#health.warn")).containsText("under-replicated");
+
+            second.kill();
+            assertThat(page.locator("#health.bad")).hasText("keys unavailable: 4096 slots without a quorum");
+            assertThat(page.locator("#face")).containsText(Pattern.compile("0 / 4096\\s*slots are available"));
+            Browser.picture(page, "console-no-quorum");
+        }
+    }
+
+    @Test
     void asksForATokenAndTriesTheInterfaceWithIt() throws Exception {
         Path tokens = Files.writeString(directory.resolve("tokens.yml"), TOKENS);
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"), ProcessCluster.LONG_DEADLINE,

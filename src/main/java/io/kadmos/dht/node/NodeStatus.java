@@ -55,8 +55,9 @@ public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, 
      * @param active with no reconfiguration in progress
      * @param moving with a reconfiguration in progress
      * @param underReplicated with fewer serving members than the replication factor
+     * @param withoutQuorum for which this node reaches no quorum; all slots until it has joined a cluster
      */
-    public record Slots(int total, int active, int moving, int underReplicated) {}
+    public record Slots(int total, int active, int moving, int underReplicated, int withoutQuorum) {}
 
     /**
      * State transfers caused by reconfigurations.

@@ -183,7 +183,9 @@ final class StatusReport {
         int replicas = replicationFactor();
         int incomplete = table.count(configuration -> serving(configuration) < replicas);
         int moving = table.moving().size();
-        return new NodeStatus.Slots(table.space().count(), table.count(_ -> true) - moving, moving, incomplete);
+        int total = table.space().count();
+        Reach reach = reach();
+        return new NodeStatus.Slots(total, reach.total() - moving, moving, incomplete, total - reach.slots());
     }
 
     private int replicationFactor() {

@@ -25,7 +25,7 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
 
     record Self(String name, String id, String address, String state) {}
 
-    record Slots(int total, int active, int moving, int underReplicated) {}
+    record Slots(int total, int active, int moving, int underReplicated, int withoutQuorum) {}
 
     record Transfers(TransferStatus incoming, TransferStatus outgoing) {}
 
@@ -37,7 +37,8 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
                 new Self(self.name(), self.id().hex(), self.endpoint().toString(), word(self.state())),
                 (int) status.nodes().stream().filter(ClusterView::belongs).count(), status.replicationFactor(),
                 isSettled(status),
-                new Slots(slots.total(), slots.active(), slots.moving(), slots.underReplicated()),
+                new Slots(slots.total(), slots.active(), slots.moving(), slots.underReplicated(),
+                        slots.withoutQuorum()),
                 new Transfers(status.transfers().incoming(), status.transfers().outgoing()),
                 status.features().stream()
                         .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList(),
