@@ -40,25 +40,29 @@ final class WatchCommand implements Action {
         nodes.<Boolean>resume(() -> new Request("GET", "/kv/").prefix(prefix).parameter("follow", "")
                 .parameter("reset", "").parameter("values", withValues ? "true" : null).slow()
                 .header("Last-Event-ID", lastId), response -> {
-                    follow(response, nodes, terminal);
-                    throw new EOFException("the node ended the stream");
+                    throw new EOFException(follow(response, nodes, terminal));
                 });
     }
 
-    private void follow(Response response, Nodes nodes, Terminal terminal) throws IOException {
+    /** Prints the changes until the stream ends, and returns why it has ended. */
+    private String follow(Response response, Nodes nodes, Terminal terminal) throws IOException {
         BufferedReader lines = response.lines("text/event-stream");
         nodes.progressed();
         terminal.report("Watching through " + response.url());
         Map<String, String> fields = new HashMap<>();
+        String reason = "the node ended the stream";
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             String[] field = line.split(": ?", 2);
             if (line.isEmpty()) {
                 dispatch(fields, response, terminal);
                 fields.clear();
+            } else if (line.startsWith(": ")) {
+                reason = field[1];
             } else if (field.length == 2) {
                 fields.put(field[0], field[1]);
             }
         }
+        return reason;
     }
 
     private void dispatch(Map<String, String> fields, Response response, Terminal terminal) {

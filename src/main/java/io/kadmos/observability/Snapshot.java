@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the node's measurements for gauges that are read one after another. Queries the event loop at most once a
- * second, however many scrapes there are. Thread-safe; blocks for at most one second.
+ * Caches the node's measurements for callers that read them one after another. Queries the event loop at most once a
+ * second, however many callers there are. Thread-safe; blocks for at most one second.
  */
-final class Snapshot<T> {
+public final class Snapshot<T> {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
     /** How long a scrape waits for a busy loop before it reports no values. */
@@ -26,14 +26,14 @@ final class Snapshot<T> {
     private long takenNanos;
 
     /** Creates a cache that measures its age with a clock such as {@link System#nanoTime}. */
-    Snapshot(Supplier<CompletableFuture<T>> source, LongSupplier nanoTime) {
+    public Snapshot(Supplier<CompletableFuture<T>> source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
         this.takenNanos = nanoTime.getAsLong() - MAX_AGE.toNanos();
     }
 
     /** The latest measurements; empty if the node is not running or not responding. */
-    synchronized Optional<T> latest() {
+    public synchronized Optional<T> latest() {
         if (nanoTime.getAsLong() - takenNanos >= MAX_AGE.toNanos()) {
             latest = take();
             takenNanos = nanoTime.getAsLong();

@@ -31,6 +31,7 @@ import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;
@@ -49,13 +50,16 @@ import io.kadmos.dht.storage.BodyTable;
 import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.http.tomcat.RequestListener;
+import io.kadmos.http.watch.Outages;
 import io.kadmos.http.watch.WatchListener;
 import io.kadmos.lifecycle.DiskWatch;
 import io.kadmos.lifecycle.LoggedErrors;
 import io.kadmos.lifecycle.NodeLifecycle;
 import io.kadmos.lifecycle.NodeZone;
+import io.kadmos.observability.NodeLabels;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestTimers;
+import io.kadmos.observability.Snapshot;
 import io.kadmos.platform.net.DnsSeeds;
 import io.kadmos.platform.net.NativeAesGcm;
 import io.kadmos.platform.net.SeedAddress;
@@ -134,6 +138,12 @@ class NodeConfiguration {
                 meters.changeFolded();
             }
         };
+    }
+
+    @Bean
+    Outages outages(Node node) {
+        Snapshot<Measurements> snapshot = new Snapshot<>(node::measurements, System::nanoTime);
+        return () -> snapshot.latest().flatMap(Outages::of);
     }
 
     @Bean

@@ -3,6 +3,7 @@ package io.kadmos.http.watch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     /** What all streams share. */
     @Component
     record Parts(Watches follows, @Qualifier("streamingSubscribers") SubscriberQuota followers, Messages messages,
-            Admission budget, WatchListener listener) {}
+            Admission budget, WatchListener listener, Outages outages) {}
 
     /**
      * A stream that has not begun.
@@ -90,8 +91,14 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     private void sendChanges(EventStreamWriter out) throws IOException, InterruptedException {
         long writtenNanos = System.nanoTime();
+        StallDetector stall = new StallDetector(buffer::receivedPosition, parts.outages(), System::nanoTime);
         while (true) {
             buffer.awaitPending(nextPollNanos());
+            Optional<String> outage = stall.poll().filter(_ -> !isOfAnAvailableKey());
+            if (outage.isPresent()) {
+                out.write(Messages.notNow("the stream cannot advance: " + outage.get()));
+                return;
+            }
             List<KeyChange> changes = buffer.take(hasValues ? 1 : BATCH);
             if (!changes.isEmpty()) {
                 send(out, changes);
@@ -104,6 +111,11 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
                 writtenNanos = System.nanoTime();
             }
         }
+    }
+
+    /** A stream of one key still receives its changes while only other slots lack a quorum. */
+    private boolean isOfAnAvailableKey() {
+        return keys instanceof WatchedKeys.One(var key) && parts.messages().canRead(principal, key);
     }
 
     /** All streams poll at the same moment, which saves most of the cost of waking their threads. */

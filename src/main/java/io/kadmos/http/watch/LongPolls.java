@@ -46,10 +46,11 @@ public final class LongPolls {
     private final Admission admission;
     private final Duration deadline;
     private final KeyValueService service;
+    private final Outages outages;
 
     LongPolls(Watches follows, @Qualifier("waitingSubscribers") SubscriberQuota followers, Admission admission,
-            KeyValueService service,
-            GatewaySettings settings) {
+            KeyValueService service, GatewaySettings settings, Outages outages) {
+        this.outages = outages;
         this.service = service;
         this.follows = follows;
         this.followers = followers;
@@ -100,7 +101,10 @@ public final class LongPolls {
         }
     }
 
-    /** Returns the new state, or null if the key did not change in time. */
+    /**
+     * Returns the new state, or null if the key did not change in time. A stalled subscription may miss a change, so
+     * the key is read instead, which fails if its slot has no quorum.
+     */
     private @Nullable Reserved<Optional<Read.Value>> waitForNews(SubscriberBuffer changes,
             Supplier<@Nullable Reserved<Optional<Read.Value>>> look,
             WaitLimit timeout) {
@@ -108,8 +112,9 @@ public final class LongPolls {
         changes.awaitLive(deadline);
         Reserved<Optional<Read.Value>> news = look.get();
         ServedConnection.markWaiting(timeout.request());
+        StallDetector stall = new StallDetector(changes::receivedPosition, outages, System::nanoTime);
         while (news == null && !timeout.isOver() && !changes.hasEnded()) {
-            news = changes.awaitChange(timeout.nextPollNanos()) ? look.get() : null;
+            news = changes.awaitChange(timeout.nextPollNanos()) || stall.poll().isPresent() ? look.get() : null;
         }
         return news;
     }

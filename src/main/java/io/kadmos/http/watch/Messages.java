@@ -12,6 +12,7 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.access.Principal;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.KeyChange.Kind;
@@ -73,9 +74,9 @@ final class Messages {
         return known;
     }
 
-    /** An empty stream that makes the client reconnect later. */
-    static byte[] notNow(Problem problem) {
-        return ascii("retry: " + LATER.toMillis() + "\n: " + problem.getMessage() + "\n\n");
+    /** The last message of a stream, which makes the client reconnect later. The reason is a comment. */
+    static byte[] notNow(String reason) {
+        return ascii("retry: " + LATER.toMillis() + "\n: " + reason + "\n\n");
     }
 
     /** A message that only advances the resume position. */
@@ -112,6 +113,16 @@ final class Messages {
         } catch (Problem _) { // the event says that the value is omitted
             writer.write(message(change, true));
             return true;
+        }
+    }
+
+    /** Reads a key, and returns whether the read succeeded. */
+    boolean canRead(Principal principal, Key key) {
+        try {
+            service.open(new Requester(principal), key, Consistency.LINEARIZABLE).close();
+            return true;
+        } catch (Problem _) { // the caller ends its stream, and the client's next request gets the problem
+            return false;
         }
     }
 

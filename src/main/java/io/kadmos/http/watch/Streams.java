@@ -59,7 +59,7 @@ public final class Streams {
                 throw problem;
             }
             EventStreamWriter.setHeaders(response);
-            response.getOutputStream().write(Messages.notNow(problem));
+            response.getOutputStream().write(Messages.notNow(String.valueOf(problem.getMessage())));
         }
     }
 

@@ -151,11 +151,16 @@ final class SubscriberBuffer implements Subscriber {
 
     /** The resume position. Every change that was taken must have been sent. */
     synchronized long position() {
-        long reached = following == null ? WatchHandle.NOW : following.position(); // read before checking pending
+        long reached = receivedPosition(); // read before checking pending
         if (pending == null && isLive && reached != WatchHandle.NOW) {
             position = reached;
         }
         return position;
+    }
+
+    /** The position of the subscription, whether or not its changes have been sent. */
+    synchronized long receivedPosition() {
+        return following == null ? WatchHandle.NOW : following.position();
     }
 
     /** Whether the subscription has ended. */
