@@ -65,14 +65,6 @@ record ClusterState(Json cluster, List<Json> nodes) {
         return nodes.stream().filter(node -> node.text("state").equals("active")).count();
     }
 
-    /** Whether enough nodes run for all copies, including every node that holds slots. */
-    boolean areAllRunning() {
-        List<String> running = nodes.stream().filter(node -> !List.of("suspect", "gone").contains(node.text("state")))
-                .map(node -> node.text("id")).toList();
-        return running.size() >= replicationFactor() && cluster.has("placement") && cluster.object("placement")
-                .list("nodes", Json.class).stream().allMatch(node -> running.contains(node.text("id")));
-    }
-
     long replicationFactor() {
         return cluster.number("replicationFactor");
     }

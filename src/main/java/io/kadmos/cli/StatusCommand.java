@@ -24,8 +24,9 @@ final class StatusCommand implements Action {
     public void run(Terminal terminal) {
         Nodes nodes = options.connect(terminal);
         ClusterState state = ClusterState.read(nodes);
-        List<String> problems = problems(state);
-        List<String> warnings = warnings(state);
+        Diagnosis diagnosis = new Diagnosis(state);
+        List<String> problems = new ArrayList<>(diagnosis.problems());
+        List<String> warnings = new ArrayList<>(diagnosis.warnings());
         warnings.addAll(nodes.send(new Request("GET", "/cluster/usage"), StatusCommand::policyWarnings));
         boolean allowsFullDisks = terminal.variable("KADMOS_ALLOW_FULL_DISKS").filter("true"::equals).isPresent();
         state.nodes().stream().flatMap(node -> new NodeSpace(node).problem().stream())
@@ -36,7 +37,8 @@ final class StatusCommand implements Action {
         } else {
             terminal.print("Cluster " + state.cluster().object("cluster").text("name") + " is "
                     + (problems.isEmpty() ? "healthy" : "unhealthy") + ", as seen by " + state.self()
-                    + ". Replication factor: " + state.replicationFactor() + ".");
+                    + diagnosis.outage().map(outage -> ": " + outage).orElse("") + ". Replication factor: "
+                    + state.replicationFactor() + ".");
             terminal.print("");
             printTable(state, terminal);
             if (!problems.isEmpty() || !warnings.isEmpty()) {
@@ -57,56 +59,6 @@ final class StatusCommand implements Action {
             case 404 -> List.of();
             default -> List.of("cannot check the policies: /cluster/usage returned " + response.status());
         };
-    }
-
-    static List<String> problems(ClusterState state) {
-        List<String> problems = new ArrayList<>();
-        for (Json node : state.nodes()) {
-            String name = node.text("name");
-            if (node.text("state").equals("suspect") && node.number("slots") > 0) {
-                problems.add(name + " does not respond. Start it, with an empty data directory if its data is lost."
-                        + " To remove it permanently instead, run: kadmos remove-node " + name);
-            } else if (node.text("state").equals("joining")) {
-                problems.add(name + " serves no slot. If it has not just started, read the reason at"
-                        + " /actuator/health/readiness on its management port.");
-            }
-        }
-        long underReplicated = state.cluster().object("slots").number("underReplicated");
-        if (underReplicated > 0 && !isSmallButComplete(state)) {
-            String advice = state.areAllRunning()
-                    ? "All nodes are running, so wait until the copies are rebuilt."
-                    : "Start the nodes that are down, or add a node.";
-            problems.add(underReplicated + " of " + state.slots() + " slots have too few copies. " + advice
-                    + " A key stays available while most of its copies are. Only if keys return 503 and their disks"
-                    + " are lost permanently, run: kadmos recover");
-        }
-        for (List<?> link : state.cluster().list("brokenLinks", List.class)) {
-            problems.add(link.getFirst() + " and " + link.getLast() + " cannot reach each other. Allow UDP between"
-                    + " their peer ports in both directions.");
-        }
-        return problems;
-    }
-
-    /** Whether copies are missing only because the cluster has fewer nodes than its replication factor. */
-    private static boolean isSmallButComplete(ClusterState state) {
-        return state.activeNodes() < state.replicationFactor() && state.nodes().stream()
-                .allMatch(node -> node.text("state").equals("active") || node.number("slots") == 0);
-    }
-
-    private static List<String> warnings(ClusterState state) {
-        List<String> warnings = new ArrayList<>();
-        if (isSmallButComplete(state)) {
-            warnings.add("each key has " + state.activeNodes() + " of " + state.replicationFactor() + " copies. Add"
-                    + " nodes so that the cluster survives the loss of one.");
-        }
-        Json placement = state.cluster().object("placement");
-        if (placement.has("warning")) {
-            warnings.add(placement.text("warning"));
-        }
-        if (!state.isSettled()) {
-            warnings.add("data is moving. Wait until this warning is gone before you remove a node or a disk.");
-        }
-        return warnings;
     }
 
     private static void printTable(ClusterState state, Terminal terminal) {

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,7 +53,7 @@ final class CommandLineIT {
         restoreWhileANodeIsKilled();
         start("a,b", "put", "watched/key", "value").succeeded();
         await().atMost(TIMEOUT).until(() -> watch.out().contains("put watched/key"));
-        watch.process.destroy();
+        watch.process().destroy();
         deleteWhileANodeIsDown();
         cluster.node("a").start();
         cluster.node("a").awaitReady();
@@ -64,7 +63,12 @@ final class CommandLineIT {
         cluster.node("d").terminate();
         assertThat(start("b", "can-stop", "--wait=200").exitCode()).as("two replicas remain").isEqualTo(4);
         cluster.node("c").kill();
+        cluster.awaitState("c", "suspect");
+        Command outage = start("b", "status");
+        assertThat(outage.exitCode()).isEqualTo(1);
+        assertThat(outage.out()).contains("all keys are unavailable", "run: kadmos recover");
         assertThat(start("b", "recover", "--yes").succeeded()).startsWith("Recovered");
+        assertThat(start("b", "status").succeeded()).contains("each key has 1 of 3 copies");
         assertThat(start("b", "list", "key/").succeeded().lines()).hasSize(KEYS);
         assertThat(start("b", "get", "key/7").succeeded()).isEqualTo("7");
     }
@@ -125,36 +129,8 @@ final class CommandLineIT {
     }
 
     private Command start(String nodes, String... arguments) throws IOException {
-        List<String> line = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-Xmx64m", "-jar", ProcessNode.jar().toString()));
-        line.addAll(List.of(arguments));
-        Path out = Files.createTempFile(directory, "command", ".out");
-        Path err = Files.createTempFile(directory, "command", ".err");
-        ProcessBuilder builder = new ProcessBuilder(line).redirectOutput(out.toFile()).redirectError(err.toFile());
-        builder.environment().put("KADMOS_URL", Stream.of(nodes.split(","))
-                .map(name -> cluster.node(name).request("").build().uri().toString()).collect(Collectors.joining(",")));
-        commands.add(builder.start());
-        return new Command(commands.getLast(), out, err);
-    }
-
-    private record Command(Process process, Path outFile, Path errFile) {
-
-        int exitCode() throws InterruptedException {
-            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("the command ends").isTrue();
-            return process.exitValue();
-        }
-
-        String succeeded() throws IOException, InterruptedException {
-            assertThat(exitCode()).as(out() + err()).isZero();
-            return out();
-        }
-
-        String out() throws IOException {
-            return Files.readString(outFile);
-        }
-
-        String err() throws IOException {
-            return Files.readString(errFile);
-        }
+        Command command = Command.start(directory, Stream.of(nodes.split(",")).map(cluster::node).toList(), arguments);
+        commands.add(command.process());
+        return command;
     }
 }
