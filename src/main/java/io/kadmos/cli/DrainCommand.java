@@ -34,11 +34,11 @@ final class DrainCommand implements Action {
                 .filter(each -> each.text("state").equals("active") && !each.text("name").equals(self)).count();
         terminal.report(self + " holds " + state.slotsOf(self) + " of " + state.slots() + " slots. " + others
                 + " other nodes are active.");
-        if (others < state.replicationFactor()) {
-            terminal.report("Warning: each key will have " + others + " copies instead of "
-                    + state.replicationFactor() + ".");
+        boolean losesCopies = others < state.replicationFactor();
+        if (losesCopies) {
+            terminal.report("Warning: " + risk(others, state.replicationFactor()) + " Add a node first.");
         }
-        terminal.confirm("Drain " + self + "?", isConfirmed);
+        terminal.confirm("Drain " + self + (losesCopies ? " anyway?" : "?"), isConfirmed);
         Json drain = node.send(new Request("POST", "/cluster/drain").parameter("node", self), Response::json);
         while (drain.text("state").equals("draining")) {
             Json slots = drain.object("slots");
@@ -54,6 +54,17 @@ final class DrainCommand implements Action {
         terminal.print(options.isJson
                 ? drain.put("node", self).toString()
                 : self + " is drained. Stop it now, and make sure that nothing restarts it.");
+    }
+
+    private static String risk(long copies, long wanted) {
+        if (copies == 0) {
+            return "no other node can take the data, so the drain cannot finish.";
+        }
+        return copies == 1
+                ? "each key will have a single copy instead of " + wanted + ", so the loss of one disk loses all keys."
+                : "each key will have " + copies + " copies instead of " + wanted + (copies == 2
+                        ? ", so all keys are unavailable while either node is down."
+                        : ".");
     }
 
     private Nodes select(List<Nodes> candidates, Terminal terminal) {

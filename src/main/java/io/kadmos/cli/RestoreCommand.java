@@ -30,6 +30,9 @@ final class RestoreCommand implements Action {
     @Option(names = "--allow-partial", description = "Import the backup even if it lacks corrupt keys.")
     boolean allowsPartial;
 
+    @Option(names = {"-y", "--yes"}, description = "Do not ask before overwriting keys. Only a terminal is asked.")
+    boolean isConfirmed;
+
     @Mixin
     ClientOptions options = new ClientOptions();
 
@@ -43,6 +46,11 @@ final class RestoreCommand implements Action {
             verify(new BackupScan(in), nodes, terminal);
         } catch (IOException e) {
             throw Failure.cannot("restore " + file + ", and nothing was written", e);
+        }
+        if (!isConfirmed && !keepsExisting && terminal.isInteractive() && mayHaveKeys(nodes)) {
+            terminal.report("Keys that exist in the cluster get the values of the backup, and their current values are"
+                    + " lost. To leave them unchanged, add --keep-existing.");
+            terminal.confirm("Overwrite existing keys" + (prefix.isEmpty() ? "" : " under " + prefix) + "?", false);
         }
         Json result;
         try (Restore restore = new Restore(() -> open("restoring", terminal), prefix, keepsExisting)) {
@@ -67,6 +75,17 @@ final class RestoreCommand implements Action {
             terminal.report("Warning: the backup lacks " + omissions);
         }
         check.tryLimits(nodes);
+    }
+
+    /** True also if the keys cannot be listed, which a restore does not require. */
+    private boolean mayHaveKeys(Nodes nodes) {
+        return nodes.send(new Request("GET", "/kv/").prefix(prefix).parameter("limit", "1"), response -> {
+            if (response.status() != 200) {
+                return true;
+            }
+            Json page = response.json();
+            return !page.list("keys", Json.class).isEmpty() || page.has("next");
+        });
     }
 
     private InputStream open(String activity, Terminal terminal) throws IOException {

@@ -43,6 +43,7 @@ final class Terminal {
     private final Map<String, String> environment;
     private final boolean showsProgress;
     private final List<Runnable> cleanups = new ArrayList<>();
+    private boolean hasKeyboard;
     private boolean hasProgressLine;
     private long drawnAtNanos;
     private boolean isOutputClosed;
@@ -58,19 +59,36 @@ final class Terminal {
 
     /** Unlike {@code System.out}, these streams report a full disk or a closed pipe. */
     static Terminal ofProcess() {
-        return new Terminal(new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out),
-                new FileOutputStream(FileDescriptor.err), System.getenv(), isErrorATerminal());
+        Terminal terminal = new Terminal(new FileInputStream(FileDescriptor.in),
+                new FileOutputStream(FileDescriptor.out), new FileOutputStream(FileDescriptor.err), System.getenv(),
+                isErrorATerminal());
+        return areInputAndOutputATerminal() ? terminal.withKeyboard() : terminal;
+    }
+
+    /** Records that standard input and output are a terminal. */
+    Terminal withKeyboard() {
+        hasKeyboard = true;
+        return this;
+    }
+
+    /** Whether a person can see a question and respond. Some CI systems give a job a terminal, but they set CI. */
+    boolean isInteractive() {
+        return hasKeyboard && showsProgress && variable("CI").isEmpty();
     }
 
     /** Java can only tell whether standard input and output are a terminal, so Linux is asked directly. */
-    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal
     private static boolean isErrorATerminal() {
         try {
             return Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString().matches("/dev/(pts/|tty|console).*");
         } catch (IOException _) { // not Linux
-            Console console = System.console();
-            return console != null && console.isTerminal();
+            return areInputAndOutputATerminal();
         }
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal
+    private static boolean areInputAndOutputATerminal() {
+        Console console = System.console();
+        return console != null && console.isTerminal();
     }
 
     /** Registers an action for the end of the command. */

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -191,9 +192,34 @@ final class CliIT {
     }
 
     @Test
+    void aRestoreAsksOnlyAPersonAndOnlyBeforeItMayOverwriteKeys() {
+        String file = directory.resolve("asked.ndjson").toString();
+        run("put", "asked/key", "old").succeeded();
+        run("backup", file).succeeded();
+        run("put", "asked/key", "new").succeeded();
+        String[] restore = {"restore", file, "--prefix=asked/"};
+
+        Invocation declined = Invocation.typing("n\n", admin(), restore);
+        assertThat(declined.err()).contains("--keep-existing", "Overwrite existing keys under asked/?", "cancelled");
+        assertThat(declined.exitCode()).isEqualTo(1);
+        Invocation.typing("", admin(), "restore", file, "--prefix=asked/", "--keep-existing").succeeded();
+        assertThat(run("get", "asked/key").succeeded()).isEqualTo("new");
+        Invocation.typing("y\n", admin(), restore).succeeded();
+        assertThat(run("get", "asked/key").succeeded()).isEqualTo("old");
+
+        Invocation.typing("", admin(), "restore", file, "--prefix=asked/", "--yes").succeeded();
+        Invocation.of(admin(), new byte[0], true, restore).succeeded();
+        Map<String, String> job = new HashMap<>(admin());
+        job.put("CI", "true");
+        Invocation.typing("", job, restore).succeeded();
+        run("delete", "asked/key").succeeded();
+        Invocation.typing("", admin(), restore).succeeded();
+    }
+
+    @Test
     void nothingIsDrainedWithoutConfirmationOrUnderAnotherName() {
         assertThat(Invocation.of(admin(), "n\n".getBytes(StandardCharsets.UTF_8), false, "drain").err())
-                .contains("alone holds 4096 of 4096 slots", "cancelled");
+                .contains("alone holds 4096 of 4096 slots", "the drain cannot finish", "cancelled");
         assertThat(run("drain").exitCode()).isEqualTo(2);
         assertThat(run("drain", "another", "--yes").exitCode()).isEqualTo(3);
         assertThat(run("status").succeeded()).contains("is healthy").containsPattern("alone +active +- +4096");

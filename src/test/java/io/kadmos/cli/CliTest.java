@@ -87,6 +87,17 @@ final class CliTest {
     }
 
     @Test
+    void aDrainThatLeavesOneCopySaysSoBeforeItAsks() throws IOException {
+        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0, """
+                {"self": {"name": "a"}, "replicationFactor": 3,
+                 "nodes": [{"name": "a", "state": "active"}, {"name": "b", "state": "active"}]}""")));
+
+        assertThat(Invocation.typing("n\n", node, "drain").err())
+                .containsSubsequence("a single copy", "loses all keys", "Drain a anyway?", "cancelled");
+        assertThat(requests).allMatch(request -> request.getRequestMethod().equals("GET"));
+    }
+
+    @Test
     void aNodeOfTheFirstReleaseHasAStatusButNoStopCheck() throws IOException {
         Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange,
                 exchange.getRequestURI().getPath().endsWith("stop-check") ? 404 : 200, 0,

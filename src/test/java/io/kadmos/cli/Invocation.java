@@ -20,6 +20,16 @@ record Invocation(int exitCode, byte[] bytes, String err) {
         return new Invocation(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
     }
 
+    /** Runs a command for a person who types a reply. */
+    static Invocation typing(String reply, Map<String, String> environment, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int exitCode = Cli.run(List.of(arguments), new Terminal(
+                new ByteArrayInputStream(reply.getBytes(StandardCharsets.UTF_8)), out, err, environment, true)
+                .withKeyboard());
+        return new Invocation(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+    }
+
     static Invocation of(Map<String, String> environment, String... arguments) {
         return of(environment, new byte[0], false, arguments);
     }
