@@ -97,6 +97,8 @@ volumeMounts:
 # Kubernetes 1.35 and later copy this label from the node. It is empty if the pod lacks the label.
 - name: KADMOS_NODE_ZONE
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+{{- else if not (include "kadmos.isOldImage" .) }}
+- { name: KADMOS_NODE_REMEMBERZONE, value: "false" }
 {{- end }}
 {{- if eq (include "kadmos.zoneSource" .) "endpointSlice" }}
 - { name: KADMOS_KUBERNETES_ZONESERVICE, value: "{{ include "kadmos.fullname" . }}-headless" }

@@ -6,6 +6,7 @@ kadmos:
   node:
     name:
     zone:
+    remember-zone: true
     data-dir: ./data
     stop-delay: 5s
   cluster:

@@ -16,8 +16,8 @@ import io.kadmos.kubernetes.ZoneLookup;
 
 /**
  * Determines this node's zone at startup: from the setting, or else from Kubernetes. A node that holds slots and has no
- * zone turns zones off for the whole cluster, which moves data. The result of a lookup is therefore kept in the data
- * directory, for a later start during which the API server is unavailable.
+ * zone turns zones off for the whole cluster, which moves data. The zone is therefore kept in the data directory, for
+ * a later start that lacks the setting or cannot reach the API server.
  */
 public final class NodeZone {
 
@@ -31,17 +31,28 @@ public final class NodeZone {
 
     /** The zone; empty if the node has none. The data directory must be open. Blocks. */
     public static Optional<String> of(KadmosSettings settings, Environment environment) {
+        Optional<Path> file = settings.storage().engine() == KadmosSettings.Storage.Engine.MEMORY
+                ? Optional.empty()
+                : Optional.of(settings.node().dataDir().resolve(FILE));
+        if (!settings.node().rememberZone()) {
+            file.ifPresent(path -> store(path, Optional.empty()));
+            file = Optional.empty();
+        }
+        Optional<String> configured = Optional.ofNullable(settings.node().zone());
+        if (configured.isPresent()) {
+            file.ifPresent(path -> store(path, configured));
+            return configured;
+        }
         String service = settings.kubernetes().zoneService();
         String machine = settings.kubernetes().nodeName();
-        if (settings.node().zone() != null || service == null || machine == null) {
-            return Optional.ofNullable(settings.node().zone());
+        if (service != null && machine != null) {
+            return of(ApiServers.of(settings.kubernetes(), environment, "kadmos.kubernetes.zone-service requires ")
+                    .zoneOf(machine, service, TIMEOUT), file);
         }
-        ZoneLookup lookup = ApiServers
-                .of(settings.kubernetes(), environment, "kadmos.kubernetes.zone-service requires ")
-                .zoneOf(machine, service, TIMEOUT);
-        return of(lookup, settings.storage().engine() == KadmosSettings.Storage.Engine.MEMORY
-                ? Optional.empty()
-                : Optional.of(settings.node().dataDir().resolve(FILE)));
+        Optional<String> stored = file.flatMap(NodeZone::read);
+        stored.ifPresent(zone -> LOG.warn("kadmos.node.zone is not set; using the zone of the previous start, {};"
+                + " to remove the zone, start with kadmos.node.remember-zone=false", zone));
+        return stored;
     }
 
     /** Stores a successful lookup in the file, and falls back on the file after a failed one. */

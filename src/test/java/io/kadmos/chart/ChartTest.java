@@ -206,6 +206,8 @@ final class ChartTest {
         assertThat(chart.nodePod().getAutomountServiceAccountToken()).isTrue();
         assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(1);
         assertThat(RenderedChart.of(Map.of("zones.source", "none")).hasSetting("KADMOS_NODE_ZONE")).isFalse();
+        assertThat(RenderedChart.of(Map.of("zones.source", "none")).setting("KADMOS_NODE_REMEMBERZONE"))
+                .isEqualTo("false");
     }
 
     @Test

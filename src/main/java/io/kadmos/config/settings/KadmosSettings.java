@@ -65,14 +65,19 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        host name. Range: 1 to 253 letters, digits, dots, hyphens and underscores, beginning with a letter or
      *        digit.
      * @param zone Failure domain of this node, such as an availability zone or a rack. With balanced placement, the
-     *        replicas of a slot are spread over zones once every node has one. Range: 1 to 63 letters, digits, dots,
-     *        hyphens and underscores, beginning with a letter or digit.
+     *        replicas of a slot are spread over zones once every node has one. If empty, the zone stored in the
+     *        data directory is used. Range: 1 to 63 letters, digits, dots, hyphens and underscores, beginning with a
+     *        letter or digit.
+     * @param rememberZone Whether the node stores its zone in the data directory, for a later start without a zone.
+     *        With false, it deletes the stored zone. Reason: A node that loses its zone turns zones off for the whole
+     *        cluster, which moves data.
      * @param dataDir Data directory. Each node needs its own. The node makes it inaccessible to other users.
      * @param stopDelay How long the node keeps serving after SIGTERM while it reports not ready and closes each
      *        connection after the response. Range: between 0s and 10m. Reason: Covers two checks by a load balancer
      *        that polls every 2 seconds, and is half of Docker's stop timeout.
      */
-    public record NodeSection(@Nullable String name, @Nullable String zone, Path dataDir, Duration stopDelay) {
+    public record NodeSection(@Nullable String name, @Nullable String zone, boolean rememberZone, Path dataDir,
+            Duration stopDelay) {
 
         private static final Duration MAX_STOP_DELAY = Duration.ofMinutes(10);
 
