@@ -33,6 +33,16 @@
             <fileMode>0644</fileMode>
         </file>
         <file>
+            <source>charts/kadmos/files/alerts.yml</source>
+            <destName>monitoring/alerts.yml</destName>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>charts/kadmos/files/dashboard.json</source>
+            <destName>monitoring/dashboard.json</destName>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
             <source>LICENSE</source>
             <destName>LICENSE</destName>
             <fileMode>0644</fileMode>

@@ -86,13 +86,13 @@ final class ServedNames {
         }
     }
 
-    /** Label values that depend on traffic are left out; {@link CodeNames} has those of {@code type}. */
+    /** Label values that depend on traffic or the node are left out; {@link CodeNames} has those of {@code type}. */
     private void metrics() throws IOException, InterruptedException {
         (send(request(managementPort, "/actuator/prometheus")) + RpcMetrics.scrape()).lines()
                 .filter(line -> line.startsWith("kadmos_") || line.startsWith("http_server_requests"))
                 .map(line -> line.substring(0, line.lastIndexOf(' ')))
                 .map(series -> series.replaceFirst("^(\\w+_(bucket|sum|max))\\{.*", "$1"))
-                .map(series -> series.startsWith("http_")
+                .map(series -> series.startsWith("http_") || series.startsWith("kadmos_node_info")
                         ? series.replaceAll("=\"[^\"]*\"", "")
                         : series.replaceAll("\\btype=\"[^\"]*\"", "type"))
                 .forEach(series -> names.add("metric " + series));

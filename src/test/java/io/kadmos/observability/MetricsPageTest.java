@@ -43,6 +43,9 @@ final class MetricsPageTest {
             - Type: summary
             - Labels: `error`, `exception`, `method`, `outcome`, `status`, `uri`
             """;
+    /** The labels whose values depend on the deployment. */
+    private static final Map<String, String> OPEN_LABELS = Map.of("prefix", "a prefix of the policies file", "name",
+            "the name of the node", "zone", "the zone of the node, or empty", "version", "the version of the node");
     private static final Pattern FAMILY = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\w+ (\\w+)\n((?:\\w.*\n)*)");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
     private static final Pattern LINE = Pattern.compile("(\\S.{0,95}|\\S+)(?: +|$)");
@@ -71,6 +74,7 @@ final class MetricsPageTest {
                 () -> false).track(
                         Policies.parse("policies: [{prefix: gradle/, cache-size: 1GB}, {prefix: maven/, quota: 1GB}]"),
                         _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()));
+        new NodeLabels("", null, "").bindTo(registry);
         AccessMeters access = new AccessMeters(registry);
         access.tokens(Optional::empty, () -> 0, () -> false);
         access.audit(new AuditLog(AuditLog.Level.OFF, "node", _ -> {}));
@@ -89,9 +93,7 @@ final class MetricsPageTest {
         return labels.entrySet().stream()
                 .map(label -> "- " + wrap(
                         "Label `" + label.getKey() + "`: "
-                                + (label.getKey().equals("prefix")
-                                        ? "a prefix of the policies file"
-                                        : String.join(", ", label.getValue())),
+                                + OPEN_LABELS.getOrDefault(label.getKey(), String.join(", ", label.getValue())),
                         "\n  "))
                 .collect(Collectors.joining());
     }

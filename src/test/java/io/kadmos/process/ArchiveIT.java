@@ -60,7 +60,8 @@ final class ArchiveIT {
                 .allMatch(line -> line.matches("-rw.r-.r-. 0/0 .*"))
                 .map(line -> line.replaceFirst(".* kadmos-[^/]+/", ""))
                 .containsExactlyInAnyOrder("bin/kadmos", "lib/kadmos.jar", "conf/jvm.options", "LICENSE",
-                        "conf/application.example.yml", "systemd/kadmos.service", "THIRD-PARTY-NOTICES.txt");
+                        "conf/application.example.yml", "systemd/kadmos.service", "THIRD-PARTY-NOTICES.txt",
+                        "monitoring/alerts.yml", "monitoring/dashboard.json");
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.kadmos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ final class PrometheusIT {
                     "uri"),
             promise("kadmos_kv_operations_seconds", "histogram", "operation", "outcome", "le"),
             promise("kadmos_kv_batch_operations", "summary", "outcome"),
+            promise("kadmos_node_info", "gauge", "name", "version", "zone"),
             promise("kadmos_followers", "gauge", "kind"),
             promise("kadmos_follower_events_total", "counter", "kind"),
             promise("kadmos_follower_events_folded_total", "counter"),
@@ -157,15 +160,33 @@ final class PrometheusIT {
         for (JsonNode panel : new JsonMapper().readTree(Files.readString(DASHBOARD)).get("panels")) {
             boolean responded = false;
             for (JsonNode target : panel.path("targets")) {
-                String expression = target.get("expr").asString().replace("$__rate_interval", "10s")
-                        .replace("$job", "kadmos");
-                responded |= !prometheus.query(expression).isEmpty();
+                responded |= !prometheus.query(expression(target)).isEmpty();
             }
             if (!responded && panel.has("targets")) {
                 empty.add(panel.get("title").asString());
             }
         }
         assertThat(EMPTY_WHEN_QUIET).containsAll(empty);
+        assertThat(prometheus.query("kadmos_node_info{name=\"alice\",version=~\".+\"}")).hasSize(1);
+        awaitPanel(prometheus, "Keys", "== 59");
+        awaitPanel(prometheus, "Ready nodes", "== 1");
+        ProcessNode bob = cluster.node("bob");
+        await().atMost(Duration.ofMinutes(1)).until(() -> bob.send(bob.request("/kv/?limit=none")) == 400
+                && prometheus.query(query("HTTP responses", 0)).findValuesAsString("status").contains("400"));
+    }
+
+    private static void awaitPanel(Prometheus prometheus, String title, String condition) throws Exception {
+        prometheus.await("(" + query(title, 0) + ") " + condition);
+    }
+
+    private static String query(String title, int target) throws IOException {
+        return expression(new JsonMapper().readTree(Files.readString(DASHBOARD)).get("panels").valueStream()
+                .filter(panel -> panel.get("title").asString().equals(title)).findFirst().orElseThrow()
+                .get("targets").get(target));
+    }
+
+    private static String expression(JsonNode target) {
+        return target.get("expr").asString().replace("$__rate_interval", "10s").replace("$job", "kadmos");
     }
 
     private static void rulesAreSilent(Prometheus prometheus) throws IOException, InterruptedException {
@@ -187,6 +208,9 @@ final class PrometheusIT {
     private static void followsALoss(Prometheus prometheus, ProcessCluster cluster) throws Exception {
         cluster.node("carol").kill();
         prometheus.await("max(kadmos_slots_under_replicated) == 4096");
+        prometheus.await("count(kadmos_node_info) == 2");
+        awaitPanel(prometheus, "Keys", "== 59");
+        awaitPanel(prometheus, "Ready nodes", "== 2 / 3");
         assertThat(prometheus.query("min(kadmos_slots_without_quorum{instance!=\"" + cluster.node("carol")
                 .managementAddress() + "\"} ) == 0")).hasSize(1);
         prometheus.await("ALERTS{alertname=\"KadmosSlotsUnderReplicated\", alertstate=\"pending\"}");

@@ -14,6 +14,7 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
@@ -208,10 +209,21 @@ class NodeConfiguration {
                 addresses.advertised(), release, keyring.keyring());
     }
 
+    /** Requires the storage, because the zone is kept in the data directory. */
+    @Bean
+    @DependsOn("storage")
+    NodeProfile nodeProfile(KadmosSettings settings, Environment environment) {
+        return profile(settings).inZone(NodeZone.of(settings, environment).orElse(null));
+    }
+
+    @Bean
+    NodeLabels nodeLabels(NodeIdentity identity, NodeProfile profile) {
+        return new NodeLabels(identity.nodeName(), profile.zone(), identity.release());
+    }
+
     @Bean(destroyMethod = "")
     Node node(KadmosSettings settings, HeapShares shares, NodePorts ports, NodeIdentity identity,
-            List<Consumer<NodeEvent>> listeners, Environment environment) {
-        NodeProfile profile = profile(settings).inZone(NodeZone.of(settings, environment).orElse(null));
+            List<Consumer<NodeEvent>> listeners, NodeProfile profile) {
         return new Node(nodeSettings(settings, shares, identity.nodeName(), profile), ports, identity,
                 listeners.stream().reduce(Consumer::andThen).orElseThrow());
     }
