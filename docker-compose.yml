@@ -20,6 +20,8 @@ x-node: &node
     KADMOS_CLUSTER_INITIALMEMBERS: kadmos-1,kadmos-2,kadmos-3
     KADMOS_PEER_SEEDS: kadmos-1:7400,kadmos-2:7400,kadmos-3:7400
     SPRING_CONFIG_IMPORT: configtree:/secret/
+    # The volumes share this machine's disk, which other files may have filled beyond the default of 85%.
+    KADMOS_STORAGE_HIGHWATERMARK: 100%
   depends_on:
     secret: { condition: service_completed_successfully }
   mem_limit: 1g

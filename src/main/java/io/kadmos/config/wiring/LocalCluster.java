@@ -81,6 +81,8 @@ public final class LocalCluster {
                 "--kadmos.cluster.keyring-dir=",
                 "--kadmos.peer.insecure=false",
                 "--kadmos.node.stop-delay=0s",
+                // Other files may have filled a laptop's disk. The reserve still protects the database.
+                "--kadmos.storage.high-watermark=100%",
                 "--kadmos.limits.heap-share=" + 100 / NODES + "%",
                 "--logging.level.io.kadmos.dht=warn",
                 "--logging.level.io.kadmos.http.tomcat=warn",
@@ -106,7 +108,8 @@ public final class LocalCluster {
             }
         }
         LOG.info("the cluster is ready: see http://localhost:{}/console/, and try", HTTP_PORT);
-        LOG.info("  curl -i -X PUT -H 'Content-Type: text/plain' -d hello http://localhost:{}/kv/greeting", HTTP_PORT);
+        LOG.info("  curl -i -X PUT -H \"Content-Type: text/plain\" -d hello http://localhost:{}/kv/greeting",
+                HTTP_PORT);
         LOG.info("  curl -i http://localhost:{}/kv/greeting", HTTP_PORT + NODES - 1);
     }
 

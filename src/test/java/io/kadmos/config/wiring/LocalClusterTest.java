@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that other machines cannot reach a local trial cluster on any port. */
+/** Tests the settings of a local trial cluster. */
 final class LocalClusterTest {
 
     private final List<String> arguments = LocalCluster.arguments(2, "0123456789abcdef");
@@ -14,6 +14,11 @@ final class LocalClusterTest {
     void listensOnLoopbackOnly() {
         assertThat(arguments).contains("--server.address=127.0.0.1", "--management.server.address=127.0.0.1",
                 "--kadmos.peer.bind-host=127.0.0.1");
+    }
+
+    @Test
+    void acceptsWritesOnADiskThatOtherFilesHaveNearlyFilled() {
+        assertThat(arguments).contains("--kadmos.storage.high-watermark=100%");
     }
 
     @Test
