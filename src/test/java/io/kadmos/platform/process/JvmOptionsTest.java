@@ -21,4 +21,14 @@ final class JvmOptionsTest {
                 .containsPattern("UseDynamicNumberOfCompilerThreads += false");
         assertThat(Files.readString(Path.of("src/main/docker/train.sh"))).contains("-XX:-AOTAdapterCaching");
     }
+
+    /** Without glibc, the JVM warns that it cannot trim its native heap. */
+    @Test
+    void onlyTheWarningsAboutTrimmingAreOff() throws Exception {
+        Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@src/main/jvm.options", "-Xlog:logging", "-version").redirectErrorStream(true).start();
+
+        assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .containsPattern("stdout all=warning,\\S*trimnative\\S*=off");
+    }
 }
