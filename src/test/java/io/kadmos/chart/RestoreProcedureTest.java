@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the restore commands of the chart's README in a shell whose {@code kubectl} records its calls. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no sh")
 final class RestoreProcedureTest {
 
     private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
