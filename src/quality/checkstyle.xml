@@ -27,7 +27,7 @@
     -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="IllegalCatch"/>
-        <property name="files" value="[\\/]src[\\/]test[\\/]|[\\/](VertxEventLoop|DiskWriter|ReloadTimer|NativeCalls|UdpOffload|RocksLibrary|NativeAesGcm)\.java$"/>
+        <property name="files" value="[\\/]src[\\/]test[\\/]|[\\/](VertxEventLoop|DiskWriter|ReloadTimer|NativeCalls|Inodes|UdpOffload|RocksLibrary|NativeAesGcm)\.java$"/>
     </module>
 
     <!-- Comments do not count, so that none is shortened to fit. -->

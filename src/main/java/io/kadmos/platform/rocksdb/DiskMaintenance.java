@@ -95,6 +95,9 @@ final class DiskMaintenance implements AutoCloseable {
         if (store.durableEdits() == editsAtStart) {
             return;
         }
+        if (!freeSpace.hasInodesForFlush()) {
+            return;
+        }
         long beganNanos = System.nanoTime();
         try {
             store.measure();

@@ -172,8 +172,12 @@ final class DiskWriter {
         if (!group.writes.isEmpty()) {
             boolean hasFreedSpace = false;
             if (!group.batches.isEmpty()) {
+                while (!freeSpace.hasInodesForFlush()) {
+                    awaitSpace("no free inodes");
+                }
                 long beganNanos = System.nanoTime();
-                ValueFiles.Change change = files.plan(group.batches, !group.isRewrite);
+                ValueFiles.Change change = files.plan(group.batches,
+                        !group.isRewrite && freeSpace.hasInodesForValues());
                 whenSpaceIsFree(change::writeFiles);
                 whenSpaceIsFree(change::commit);
                 lastCommitNanos = System.nanoTime() - beganNanos;

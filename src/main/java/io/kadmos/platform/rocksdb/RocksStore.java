@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -86,6 +87,7 @@ final class RocksStore implements AutoCloseable {
     /** An operator creates this file to start once with a log that has lost acknowledged writes. */
     private static final String LOSS_CONSENT = "ACCEPT-DATA-LOSS";
     private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
+    private static final Pattern LOG_NOT_CREATED = Pattern.compile("While open a file for appending: .*\\d\\.log: ");
 
     /** Recently read blocks, with the indexes and filters of the tables, so that those are bounded as well. */
     private final LRUCache blockCache;
@@ -159,9 +161,13 @@ final class RocksStore implements AutoCloseable {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     }
 
-    /** Whether a write failed only because the volume is full. RocksDB resumes automatically when space is freed. */
+    /**
+     * Whether a write failed only because the volume is full, and RocksDB resumes automatically when space is freed. It
+     * never resumes after it has failed to create a write-ahead log. Only a restart helps then.
+     */
     static boolean isOutOfSpace(RocksDBException e) {
-        return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
+        return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace
+                && !LOG_NOT_CREATED.matcher(String.valueOf(e.getMessage())).find();
     }
 
     /**

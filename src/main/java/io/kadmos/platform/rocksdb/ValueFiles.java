@@ -145,10 +145,11 @@ final class ValueFiles {
         return change;
     }
 
-    /** Whether a file could not be written because the volume is full. The message depends on the locale. */
+    /** Whether a file could not be written because bytes or inodes are missing. The message depends on the locale. */
     boolean isOutOfSpace(IOException failure) {
+        Path database = directory.resolveSibling(".");
         return String.valueOf(failure.getMessage()).contains("No space left")
-                || directory.resolveSibling(".").toFile().getUsableSpace() < RocksStore.LOG_BYTES;
+                || database.toFile().getUsableSpace() < RocksStore.LOG_BYTES || Inodes.of(database).free() == 0;
     }
 
     /** One commit in three steps. Each of the first two can be repeated if it fails. */

@@ -1,6 +1,7 @@
 package io.kadmos.platform.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDBException;
 
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Edit;
@@ -106,6 +108,74 @@ final class FullVolumeIT {
             }
             again.close();
             assertThat(failures).isEmpty();
+        }
+    }
+
+    @Test
+    void waitsWhileANeighbourHasTakenAllInodesAndLosesNothing() throws Exception {
+        try (TestVolume mounted = TestVolume.withInodes(volume, 256, 100); RocksDisk disk = open()) {
+            DiskProbe probe = new DiskProbe(disk, loop);
+            probe.write(value("before"));
+            List<Path> taken = mounted.takeInodes();
+            Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS)).until(() -> isFull(probe));
+            int late = 20; // more than the memtables hold, so the database needs new files
+            CountDownLatch durable = new CountDownLatch(late);
+            for (int i = 0; i < late; i++) {
+                Edit edit = value("late-" + i);
+                loop.execute(() -> disk.write(List.of(edit), durable::countDown));
+            }
+
+            assertThat(durable.await(3, TimeUnit.SECONDS)).isFalse();
+            assertThat(probe.get("before")).hasSize(VALUE_BYTES);
+            for (Path file : taken) {
+                Files.delete(file);
+            }
+            assertThat(durable.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(failures).isEmpty();
+        }
+    }
+
+    /** A writer that waited for such a database would wait for ever. */
+    @Test
+    void aLogThatCannotBeCreatedIsNoTemporaryFailure() throws Exception {
+        try (TestVolume mounted = TestVolume.withInodes(volume, 256, 100);
+                RocksStore store = RocksStore.open(volume.resolve("db"), true, CACHE_BYTES)) {
+            List<Path> taken = mounted.takeInodes();
+            RocksDBException first = catchThrowableOfType(RocksDBException.class, () -> {
+                for (int i = 0; i < 20; i++) {
+                    store.commit(List.of(List.of(value("v" + i))));
+                }
+            });
+            for (Path file : taken) {
+                Files.delete(file);
+            }
+            RocksDBException later = catchThrowableOfType(RocksDBException.class,
+                    () -> store.commit(List.of(List.of(value("later")))));
+
+            assertThat(List.of(first, later)).noneMatch(RocksStore::isOutOfSpace);
+        }
+    }
+
+    /** btrfs frees an extent only as a whole. Version 0.4.0 wrote the ballast as one extent. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void halfOfTheBallastIsFreedOnBtrfs(boolean isUpgraded) throws Exception {
+        Path data = Files.createDirectory(volume.resolve("data"));
+        try (TestVolume mounted = TestVolume.btrfs(data, 2_048)) {
+            if (isUpgraded) {
+                Files.write(data.resolve("kadmos.ballast"), new byte[64 << 20]);
+                mounted.sync();
+            }
+            Ballast ballast = Ballast.open(data);
+            for (int step = 0; step < 10 && ballast.missingBytes() > 0; step++) {
+                ballast.grow();
+            }
+            mounted.sync();
+            long before = mounted.freeBytes();
+
+            ballast.releaseHalf();
+            mounted.sync();
+            assertThat(mounted.freeBytes() - before).isGreaterThan(30 << 20);
         }
     }
 

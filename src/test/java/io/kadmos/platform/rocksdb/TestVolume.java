@@ -5,7 +5,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.condition.OS;
 
@@ -29,12 +31,29 @@ public final class TestVolume implements AutoCloseable {
         return new TestVolume(directory);
     }
 
+    /** Mounts an in-memory volume that holds a limited number of files and directories. */
+    public static TestVolume withInodes(Path directory, int mebibytes, int inodes) throws IOException {
+        assumeRoot();
+        run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m,nr_inodes=" + inodes, "tmpfs", directory.toString());
+        return new TestVolume(directory);
+    }
+
     /** Mounts a volume that can freeze or fail on an empty directory. The backing file is next to the directory. */
     public static TestVolume ofFile(Path directory, int mebibytes) throws IOException {
+        return ofFile(directory, mebibytes, "mkfs.ext4");
+    }
+
+    /** Mounts a btrfs volume on an empty directory. The backing file is next to the directory. */
+    public static TestVolume btrfs(Path directory, int mebibytes) throws IOException {
+        Assumptions.assumeTrue(Files.exists(Path.of("/sbin/mkfs.btrfs")), "needs the package btrfs-progs");
+        return ofFile(directory, mebibytes, "/sbin/mkfs.btrfs");
+    }
+
+    private static TestVolume ofFile(Path directory, int mebibytes, String format) throws IOException {
         assumeRoot();
         String image = imageOf(directory);
         run("truncate", "-s", mebibytes + "M", image);
-        run("mkfs.ext4", "-q", image);
+        run(format, "-q", image);
         run("mount", "-o", "loop", image, directory.toString());
         return new TestVolume(directory);
     }
@@ -76,6 +95,11 @@ public final class TestVolume implements AutoCloseable {
         run("mount", "-o", "remount,exec", path.toString());
     }
 
+    /** Writes all changes to the device. btrfs frees space only then. */
+    public void sync() throws IOException {
+        run("sync", "--file-system", path.toString());
+    }
+
     public long freeBytes() throws IOException {
         return Files.getFileStore(path).getUsableSpace();
     }
@@ -89,6 +113,18 @@ public final class TestVolume implements AutoCloseable {
             }
         } catch (IOException e) { // no space left, as intended
             return neighbour;
+        }
+    }
+
+    /** Uses up all remaining inodes with empty files, as another program might. Returns the files. */
+    public List<Path> takeInodes() {
+        List<Path> files = new ArrayList<>();
+        try {
+            while (true) {
+                files.add(Files.createTempFile(path, "neighbour", ""));
+            }
+        } catch (IOException e) { // no inode left, as intended
+            return files;
         }
     }
 
