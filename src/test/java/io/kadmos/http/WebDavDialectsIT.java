@@ -45,6 +45,17 @@ final class WebDavDialectsIT {
     }
 
     @Test
+    void headFindsAFolderThatTheClientMayList() {
+        node.put("/kv/t/public-folder/a", "1", TEAM);
+        assertThat(Stream.of("/dav", "/dav/t", "/dav/t/", "/dav/t/public-folder", "/dav/t/public"))
+                .allSatisfy(path -> assertThat(status("HEAD", path)).as(path).isEqualTo(200));
+        assertThat(Stream.of("/dav/t/none", "/dav/t/none/", "/dav/t/public/", "/dav/t/" + "a".repeat(510)))
+                .allSatisfy(path -> assertThat(status("HEAD", path)).as(path).isEqualTo(404));
+        assertThat(status("HEAD", "/dav/other/")).isEqualTo(403);
+        assertThat(node.send("HEAD", "/dav/t/public-folder", "").statusCode()).as("anonymous").isEqualTo(404);
+    }
+
+    @Test
     void anInfiniteDepthGetsTheErrorOfWebDavUnlessTheClientExpectsJson() {
         HttpResponse<String> refused = node.send("PROPFIND", "/dav/t/", "", TEAM);
         assertThat(refused.statusCode()).isEqualTo(403);

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Set;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.access.AccessToken;
 import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
@@ -76,7 +77,8 @@ final class DavFrontEnd implements FrontEnd {
         var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
         Destinations.refuseIfHeader(request);
         switch (request.getMethod()) {
-            case "GET", "HEAD" -> get(exchange, file(request));
+            case "GET" -> get(exchange, file(request));
+            case "HEAD" -> head(exchange);
             case "PUT" -> writes.put(exchange, file(request));
             case "MKCOL" -> writes.createFolder(exchange, belowRoot(request));
             case "DELETE" -> writes.delete(exchange, belowRoot(request));
@@ -89,6 +91,34 @@ final class DavFrontEnd implements FrontEnd {
                 exchange.response().setContentLength(0);
             }
             default -> throw notAllowed();
+        }
+    }
+
+    /** Clients such as Sardine use HEAD to test whether a folder exists, although a folder has no content to GET. */
+    private void head(Exchange exchange) throws IOException {
+        HttpServletRequest request = exchange.request();
+        String name = isRoot(request) ? "" : paths.parse(request.getRequestURI()).text();
+        if (name.isEmpty() || name.endsWith("/")) {
+            listings.head(exchange, name);
+        } else if (!tryHeadOfFile(exchange, file(request))) {
+            listings.head(exchange, name + "/");
+        }
+    }
+
+    /** Responds and returns true if the client may read a file with this name. An anonymous client sees no folder. */
+    private boolean tryHeadOfFile(Exchange exchange, Key key) throws IOException {
+        Principal client = exchange.requester().principal();
+        if (!client.allows(Permission.READ, key)) {
+            return false;
+        }
+        try {
+            get(exchange, key);
+            return true;
+        } catch (Problem problem) {
+            if (problem.kind() != Kind.NOT_FOUND || client.token().type() == AccessToken.Type.ANONYMOUS) {
+                throw problem;
+            }
+            return false;
         }
     }
 

@@ -77,10 +77,7 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
             respond(key.get(), wanted, links, response);
             return;
         }
-        String folder = isFolder ? name : name + SLASH;
-        if (folder.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BYTES) {
-            throw notFound();
-        }
+        String folder = addressable(isFolder ? name : name + SLASH);
         switch (depth) {
             case "0" -> {
                 requireFolder(folder, requester);
@@ -115,6 +112,21 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
             throw Problem.invalid(Kind.BAD_REQUEST, "Depth", depth, "0, 1 or infinity");
         }
         return depth;
+    }
+
+    /** Responds with 200 if a folder exists. @throws Problem if it does not */
+    void head(Exchange exchange, String folder) throws IOException {
+        requireFolder(addressable(folder), exchange.requester());
+        EntityTags.refuseConditions(exchange.request());
+        exchange.response().setHeader("Cache-Control", "no-store");
+        exchange.response().setContentLength(0);
+    }
+
+    private static String addressable(String folder) {
+        if (folder.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BYTES) {
+            throw notFound();
+        }
+        return folder;
     }
 
     /** The root always exists. */
