@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
@@ -65,6 +66,19 @@ final class Nodes {
         return urls.size() == 1
                 ? List.of(this)
                 : urls.stream().map(url -> new Nodes(List.of(url), exchanges, retryFor, terminal)).toList();
+    }
+
+    /** Sends a request to every node without a retry, and passes on the URL and the reason of each failure. */
+    void sendOnceToEach(Request request, Handler<?> handler, BiConsumer<String, String> failed) {
+        for (String url : urls) {
+            try (Response response = exchanges.send(url, request)) {
+                var _ = handler.handle(response);
+            } catch (IOException e) {
+                failed.accept(url, describe(e));
+            } catch (Failure e) {
+                failed.accept(url, Failure.describe(e));
+            }
+        }
     }
 
     /** Reads a description of the cluster or its nodes. */

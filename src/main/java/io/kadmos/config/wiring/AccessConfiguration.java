@@ -31,6 +31,7 @@ import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.access.BrowserRules;
 import io.kadmos.http.access.BrowserRules.Authentication;
+import io.kadmos.http.admin.ReloadedFiles;
 import io.kadmos.observability.AccessMeters;
 import io.kadmos.observability.AuditOutput;
 import io.kadmos.problem.Outcomes;
@@ -47,6 +48,14 @@ class AccessConfiguration {
     @Bean
     ReloadTimer reloadTimer() {
         return new ReloadTimer();
+    }
+
+    @Bean
+    ReloadedFiles reloadedFiles(ReloadTimer timer) {
+        return () -> timer.watched().stream().map(each -> {
+            String[] setting = each.setting().split("=", 2);
+            return new ReloadedFiles.State(setting[0], setting[1], each.error().orElse(null), each.warnings());
+        }).toList();
     }
 
     @Bean

@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+import io.kadmos.LogLines;
+
+@Isolated("it reads the log")
 final class ReloadedTest {
 
     private String file = "1";
@@ -48,6 +52,19 @@ final class ReloadedTest {
         file = "3";
         lookTwice(number);
         assertThat(changes).containsExactly(3);
+    }
+
+    @Test
+    void logsTheWarningsAtStartupAndForEachChange() {
+        assertThat(LogLines.warnings(Reloaded.class.getName(), () -> {
+            Reloaded<String, Integer> number = Reloaded.read("kadmos.number=file", () -> file, Integer::valueOf,
+                    each -> each % 2 == 0 ? List.of() : List.of(each + " is odd"));
+            for (String next : List.of("3", "4")) {
+                file = next;
+                lookTwice(number);
+            }
+            assertThat(number.warnings()).isEmpty();
+        })).containsExactly("kadmos.number=file: 1 is odd", "kadmos.number=file: 3 is odd");
     }
 
     @Test
