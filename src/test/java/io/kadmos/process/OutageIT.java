@@ -65,7 +65,7 @@ final class OutageIT {
         assertThat(response(poll).statusCode()).isEqualTo(503);
         await().atMost(TIMEOUT).until(() -> watch.err().contains("the stream cannot advance"));
 
-        a.pause();
+        a.kill();
         restart("b", "c");
         await().atMost(TIMEOUT).until(() -> cluster.node("c").put("color", "red") / 100 == 2);
         await().atMost(TIMEOUT).until(() -> watch.out().contains("put color"));

@@ -94,9 +94,10 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         StallDetector stall = new StallDetector(buffer::receivedPosition, parts.outages(), System::nanoTime);
         while (true) {
             buffer.awaitPending(nextPollNanos());
-            Optional<String> outage = stall.poll().filter(_ -> !isOfAnAvailableKey());
+            Optional<Outages.Outage> outage = stall.poll().filter(each -> !each.isPartial() || !isOfAnAvailableKey());
             if (outage.isPresent()) {
-                out.write(Messages.notNow("the stream cannot advance: " + outage.get()));
+                out.write(Messages.notNow("the stream cannot advance: " + outage.get().reason()
+                        + "; resume on another node"));
                 return;
             }
             List<KeyChange> changes = buffer.take(hasValues ? 1 : BATCH);

@@ -9,18 +9,26 @@ import io.kadmos.dht.node.Readiness;
 @FunctionalInterface
 public interface Outages {
 
-    /** Why this node cannot receive the changes of some slots now; empty if it can receive all of them. */
-    Optional<String> current();
+    /** The outage now; empty if this node can receive the changes of all slots. */
+    Optional<Outage> current();
+
+    /**
+     * Why this node misses changes.
+     *
+     * @param isPartial whether it still receives the changes of the slots that have a quorum
+     */
+    record Outage(String reason, boolean isPartial) {}
 
     /** The outage that the measurements of a node show. With the wrong MTU, pings arrive but changes do not. */
-    static Optional<String> of(Measurements node) {
-        int slots = node.slots().withoutQuorum();
-        if (slots > 0) {
-            return Optional.of("this node reaches no quorum for " + slots + " of " + node.slots().total()
-                    + " slots; resume on another node");
+    static Optional<Outage> of(Measurements node) {
+        if (node.reason() == Readiness.Reason.MTU) {
+            return Optional.of(new Outage("large datagrams are lost on most paths of this node", false));
         }
-        return node.reason() == Readiness.Reason.MTU
-                ? Optional.of("large datagrams are lost on most paths of this node; resume on another node")
-                : Optional.empty();
+        int lost = node.slots().withoutQuorum();
+        int total = node.slots().total();
+        return lost == 0
+                ? Optional.empty()
+                : Optional.of(new Outage("this node reaches no quorum for " + lost + " of " + total + " slots",
+                        lost < total));
     }
 }

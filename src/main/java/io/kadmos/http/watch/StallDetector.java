@@ -32,11 +32,11 @@ final class StallDetector {
     }
 
     /** Returns the cause of a stall, at most once per {@link #PATIENCE}. Must be called every few seconds. */
-    Optional<String> poll() {
+    Optional<Outages.Outage> poll() {
         long reached = positions.getAsLong();
         long now = nanoTime.getAsLong();
         boolean hasAdvanced = reached != position;
-        Optional<String> cause = hasAdvanced || now - sinceNanos < PATIENCE.toNanos()
+        Optional<Outages.Outage> cause = hasAdvanced || now - sinceNanos < PATIENCE.toNanos()
                 ? Optional.empty()
                 : outages.current();
         if (hasAdvanced || cause.isPresent()) {
