@@ -12,12 +12,13 @@ export function showUsage({ prefixes, differingNodes }) {
   element('usage').tBodies[0].replaceChildren(...prefixes.map(row));
 }
 
-function row({ prefix, policy, keys, bytes, limit }) {
+function row({ prefix, policy, keys, bytes, limit, formerCacheBytes }) {
   const number = text => make('td', { className: 'number' }, text);
   // A full cache is normal, so only a quota changes its colour.
   const bar = limit ? make('meter', { max: limit, value: bytes ?? 0, high: policy.includes('quota') ? 0.9 * limit : limit,
     ariaLabel: `share of the limit of ${plain(prefix)}` }) : '';
-  return make('tr', {}, make('td', { className: 'mono' }, plain(prefix)), make('td', {}, policy.join(', ')),
+  const notes = formerCacheBytes ? [`${size(formerCacheBytes)} from a former cache will expire`] : [];
+  return make('tr', {}, make('td', { className: 'mono' }, plain(prefix)), make('td', {}, [...policy, ...notes].join(', ')),
     number(keys?.toLocaleString('en') ?? 'counting'), number(bytes === undefined ? '' : size(bytes)),
     number(limit ? size(limit) : ''), make('td', {}, bar));
 }

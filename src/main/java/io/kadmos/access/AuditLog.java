@@ -24,6 +24,8 @@ public final class AuditLog implements AutoCloseable {
 
     /** About 10,000 typical lines. */
     private static final int QUEUE_BYTES = 4 << 20;
+    /** The lines of clients without an identity are queued only while the queue has less than this. */
+    private static final int UNIDENTIFIED_BYTES = QUEUE_BYTES / 4;
     private static final int UNAUTHENTICATED_PER_SECOND = 20;
     private static final ClientNetwork EVERYONE = ClientNetwork.of("0.0.0.0");
     private static final long CLOSE_SECONDS = 5;
@@ -53,15 +55,27 @@ public final class AuditLog implements AutoCloseable {
         return level;
     }
 
-    /** Whether one more rejection of an unknown client may be recorded. A flood must not displace other lines. */
-    public boolean admitsUnauthenticated() {
-        boolean admits = unauthenticated.admits(EVERYONE);
+    /**
+     * Whether one more request of a client may be recorded. Anyone can send an unknown token, or get a valid one that
+     * matches no identity from a public issuer, and such a flood must not displace other lines.
+     */
+    public boolean admits(@Nullable AccessToken who) {
+        boolean admits = isIdentified(who) || (who != null && who.type() == AccessToken.Type.ANONYMOUS)
+                || unauthenticated.admits(EVERYONE);
         suppressed.add(admits ? 0 : 1);
         return admits;
     }
 
+    private static boolean isIdentified(@Nullable AccessToken who) {
+        return who != null && (who.type() == AccessToken.Type.NONE || !who.identities().isEmpty());
+    }
+
     /** Queues a line. Only ASCII is written, so no key or claim can end the line or control a terminal. */
     public void record(@Nullable AccessToken who, String address, SequencedMap<String, Object> what) {
+        if (!isIdentified(who) && QUEUE_BYTES - space.availablePermits() > UNIDENTIFIED_BYTES) {
+            suppressed.increment();
+            return;
+        }
         SequencedMap<String, Object> members = new LinkedHashMap<>();
         members.put("log", "audit");
         members.put("time", Instant.now().toString());

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.access.issuer.Issuers;
@@ -50,7 +51,8 @@ public final class Authenticator implements AutoCloseable {
         AccessToken found = unexpired(find(first, text));
         boolean isStatic = found.type() == AccessToken.Type.STATIC;
         return new Principal(found,
-                () -> unexpired(isStatic && inForce.file.equals(first.file) ? found : find(inForce, text)));
+                () -> isStatic && inForce.file.equals(first.file) ? found : find(inForce, text),
+                this::unexpired);
     }
 
     public boolean hasAnonymousReads() {
@@ -60,7 +62,9 @@ public final class Authenticator implements AutoCloseable {
     /** A client without a token, if anyone may read this key. */
     public Optional<Principal> anonymous(Key key) {
         AccessToken token = inForce.file.anonymous();
-        return token.allows(Permission.READ, key) ? Optional.of(new Principal(token, () -> token)) : Optional.empty();
+        return token.allows(Permission.READ, key)
+                ? Optional.of(new Principal(token, () -> inForce.file.anonymous(), UnaryOperator.identity()))
+                : Optional.empty();
     }
 
     /** The text of a new session. @throws Problem if the token cannot be exchanged */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.kadmos.dht.id.Key;
@@ -19,14 +20,31 @@ public final class Principal {
     private static final AccessToken ALL = AccessToken.withoutIdentity(AccessToken.Type.NONE,
             List.of(new AccessRule("", Set.of(Permission.values()))));
     /** The node itself, and every client of a node without authentication. */
-    public static final Principal UNRESTRICTED = new Principal(ALL, () -> ALL);
+    public static final Principal UNRESTRICTED = new Principal(ALL, () -> ALL, UnaryOperator.identity());
 
     private final AccessToken token;
+    private final AccessToken atStart;
+    private final Supplier<AccessToken> inForce;
+    private final UnaryOperator<AccessToken> expiryCheck;
     private final Supplier<AccessToken> current;
 
-    Principal(AccessToken token, Supplier<AccessToken> current) {
+    /** Both functions throw if the token is no longer valid. */
+    Principal(AccessToken token, Supplier<AccessToken> inForce, UnaryOperator<AccessToken> expiryCheck) {
+        this(token, token, inForce, expiryCheck);
+    }
+
+    private Principal(AccessToken token, AccessToken atStart, Supplier<AccessToken> inForce,
+            UnaryOperator<AccessToken> expiryCheck) {
         this.token = token;
-        this.current = current;
+        this.atStart = atStart;
+        this.inForce = inForce;
+        this.expiryCheck = expiryCheck;
+        this.current = () -> expiryCheck.apply(inForce.get());
+    }
+
+    /** The same client, for a transfer that may outlast its token. A removal or a lost permission still counts. */
+    public Principal ignoringExpiry() {
+        return new Principal(token, atStart, inForce, UnaryOperator.identity());
     }
 
     /** The token as it was when the request arrived. */
@@ -36,7 +54,7 @@ public final class Principal {
 
     /** The same client with other permissions. A token must not get less than a client without one. */
     public Principal withPermissionsOf(Principal other) {
-        return new Principal(token, other.current);
+        return new Principal(token, other.atStart, other.inForce, other.expiryCheck);
     }
 
     /** Checks an action on a key. @throws Problem if a permission is missing */
@@ -76,6 +94,11 @@ public final class Principal {
     /** The prefixes of all keys that may be read. */
     public List<String> readable() {
         return current.get().readable();
+    }
+
+    /** The prefixes that could be read when the request arrived. */
+    public List<String> readableAtStart() {
+        return atStart.readable();
     }
 
     /** The problem of a missing permission. */

@@ -31,6 +31,10 @@ final class UsageCommand implements Action {
                     Stream.of(List.of("PREFIX", "POLICY", "KEYS", "SIZE", "LIMIT", "USED", "NOT EVICTABLE")),
                     prefixes.stream().map(UsageCommand::row)).toList());
         }
+        prefixes.stream().filter(each -> each.has("formerCacheBytes"))
+                .forEach(each -> terminal.report("Warning: " + size(each, "formerCacheBytes") + " under "
+                        + Terminal.escape(each.text("prefix")) + " were written while it was a cache, and will still"
+                        + " expire; write those values again to keep them"));
         if (usage.isTrue("cacheReserveReached")) {
             terminal.report("Warning: a disk has no space left for caches; run kadmos status");
         }

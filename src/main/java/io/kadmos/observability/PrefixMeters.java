@@ -50,8 +50,8 @@ public final class PrefixMeters {
                     PrefixUsage::bytes);
             if (policy.limitBytes() > 0) {
                 meters.add(Gauge.builder("kadmos.prefix.limit.bytes", policy::limitBytes)
-                        .description("The cache size or quota of a prefix")
-                        .tags("prefix", prefix, "kind", policy.isCache() ? "cache" : "quota").register(registry));
+                        .description("The cache size, quota or history size of a prefix")
+                        .tags("prefix", prefix, "kind", kind(policy)).register(registry));
             }
             if (policy.isCache()) {
                 AtomicLong known = new AtomicLong(); // a counter must not fall while the node does not respond
@@ -63,6 +63,13 @@ public final class PrefixMeters {
                 reads(prefix, "miss", reads.apply(policy).misses());
             }
         }
+    }
+
+    private static String kind(Policy limited) {
+        if (limited.isArchive()) {
+            return "history";
+        }
+        return limited.isCache() ? "cache" : "quota";
     }
 
     private void gauge(String name, String description, String prefix, ToDoubleFunction<PrefixUsage> figure) {

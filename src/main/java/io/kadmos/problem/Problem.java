@@ -129,9 +129,9 @@ public final class Problem extends RuntimeException {
                 Use a new key, such as the next version of a release."""),
         /** {@code /problems/folder-conflict}. */
         FOLDER_CONFLICT(409, "folder-conflict", "The request does not fit the folders", """
-                Under `/dav/`, the parent folder does not exist, a file would replace a folder with keys, or
-                the key that stands for a folder has a value. Under `/kv/`, rclone tried to delete or move a
-                whole folder.""", """
+                Under `/dav/`, the parent folder does not exist, a file would replace a folder with keys, the
+                key that stands for a folder has a value, or a MOVE of a folder is running or incomplete.
+                Under `/kv/`, rclone tried to delete or move a whole folder.""", """
                 Create the parent with MKCOL, or use the other path, as `detail` describes."""),
         /** {@code /problems/move-incomplete}. */
         MOVE_INCOMPLETE(409, "move-incomplete", "The source of the move may remain", """
@@ -220,7 +220,8 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/quota-exceeded}. */
         QUOTA_EXCEEDED(507, "quota-exceeded", "Quota exceeded", """
                 The write would grow a prefix past its quota. The members `prefix`, `used` and `limit` name
-                the prefix and its sizes in bytes. Reads, deletes and locks still work.""", """
+                the prefix and its sizes in bytes. Reads, deletes and small locks still work. A LOCK also
+                gets this error if the locks of a cache or of a full quota have used up their allowance.""", """
                 Delete keys under the prefix, or ask the operator to raise the quota."""),
         /** {@code /problems/storage-full}. */
         STORAGE_FULL(507, "storage-full", "Insufficient storage", """
@@ -267,6 +268,11 @@ public final class Problem extends RuntimeException {
 
     public Kind kind() {
         return kind;
+    }
+
+    /** Whether the client's token is not valid, or lacks a permission. */
+    public boolean isDenial() {
+        return kind == Kind.UNAUTHENTICATED || kind == Kind.FORBIDDEN;
     }
 
     public int status() {

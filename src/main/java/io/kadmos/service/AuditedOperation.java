@@ -2,7 +2,10 @@ package io.kadmos.service;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.kadmos.access.Action;
 import io.kadmos.dht.id.Key;
@@ -14,7 +17,11 @@ import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
 
 /** Checks the permission for one operation on a key, runs it, and reports the result to the audit log. */
-record AuditedOperation(Requester requester, Action action, Key key) {
+record AuditedOperation(Requester requester, Action action, Key key, String name) {
+
+    AuditedOperation(Requester requester, Action action, Key key) {
+        this(requester, action, key, action == Action.READ ? "GET" : action.name());
+    }
 
     @FunctionalInterface
     interface Step<T, E extends Exception> {
@@ -27,13 +34,22 @@ record AuditedOperation(Requester requester, Action action, Key key) {
         return written;
     }
 
-    PendingOperation<Written> beginWrite(Step<PendingOperation<Written>, RuntimeException> write) {
-        return reporting(authorized(write), this::changed);
+    /** Checks the permission now, so that a refusal needs no turn, and again when the operation starts. */
+    PendingOperation<Written> beginWrite(CompletableFuture<?> turn, Supplier<PendingOperation<Written>> write) {
+        return reporting(begin(turn, write), this::changed);
     }
 
-    PendingOperation<Optional<Read.Value>> beginRead(
-            Step<PendingOperation<Optional<Read.Value>>, RuntimeException> read) {
-        return reporting(authorized(read), found -> report(new KeyAudit.Found(found.map(Read.Value::version))));
+    PendingOperation<Optional<Read.Value>> beginRead(CompletableFuture<?> turn,
+            Supplier<PendingOperation<Optional<Read.Value>>> read) {
+        return reporting(begin(turn, read), found -> report(new KeyAudit.Found(found.map(Read.Value::version))));
+    }
+
+    private <T> PendingOperation<T> begin(CompletableFuture<?> turn, Supplier<PendingOperation<T>> start) {
+        return authorized(
+                () -> turn.state() == Future.State.SUCCESS ? start.get() : PendingOperation.after(turn, () -> {
+                    requester.principal().require(action, key);
+                    return start.get();
+                }));
     }
 
     private <T> PendingOperation<T> reporting(PendingOperation<T> operation, Consumer<T> succeeded) {
@@ -53,10 +69,12 @@ record AuditedOperation(Requester requester, Action action, Key key) {
     }
 
     private void changed(Written written) {
-        report(new KeyAudit.Changed(written));
+        report(written.replicas() == 0
+                ? new KeyAudit.Unchanged(written.applied().version())
+                : new KeyAudit.Changed(written));
     }
 
     private void report(KeyAudit.Result result) {
-        requester.audit().ended(requester.principal(), action == Action.READ ? "GET" : action.name(), key, result);
+        requester.audit().ended(requester.principal(), name, key, result);
     }
 }

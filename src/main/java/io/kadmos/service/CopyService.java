@@ -51,6 +51,10 @@ public final class CopyService {
     /** What to copy or move, and whether an existing destination is replaced. */
     public record Transfer(Key source, Key destination, boolean isMove, boolean overwrites) {
 
+        @Nullable Key movedFrom() {
+            return isMove ? source : null;
+        }
+
         void authorize(Principal principal) {
             principal.require(Action.READ, source);
             principal.require(Action.PUT, destination);
@@ -87,10 +91,10 @@ public final class CopyService {
         Representation of = Representation.of(value.body());
         Conditions conditions = transfer.overwrites ? Conditions.NONE : Conditions.NONE.andUnchanged(Optional.empty());
         Duration timeToLive = options.timeToLive() == null ? timeLeft(transfer.source, value) : options.timeToLive();
-        try (InputStream bytes = large.open(requester, value.body())) {
+        try (InputStream bytes = large.open(requester.whileAllowed(Action.READ, transfer.source), value.body())) {
             return values.put(requester, transfer.destination,
                     new Content(Marks.ofCopy(of.storedType()), of.contentEncoding(), of.length(), bytes),
-                    new WriteOptions(conditions, options.idempotencyKey(), timeToLive));
+                    new WriteOptions(conditions, options.idempotencyKey(), timeToLive, transfer.movedFrom()));
         } catch (Problem problem) {
             throw problem.kind() == Kind.PRECONDITION_FAILED ? destinationExists() : problem;
         }
@@ -101,10 +105,11 @@ public final class CopyService {
         return new Problem(Kind.PRECONDITION_FAILED, "the destination exists, and Overwrite is F");
     }
 
-    /** A copy keeps the expiry, unless that comes from the policy of its source. */
+    /** A copy keeps the expiry, unless that comes from a policy of its source, or came from a cache. */
     private @Nullable Duration timeLeft(Key source, Read.Value value) {
         Policy policy = policies.policies().of(source);
-        if (value.expiresAt() == null || (policy != null && (policy.isArchive() || policy.defaultTtl() != null))) {
+        if (value.expiresAt() == null || Marks.hasCacheExpiry(Representation.of(value.body()).storedType())
+                || (policy != null && (policy.isArchive() || policy.defaultTtl() != null))) {
             return null;
         }
         return Duration.ofMillis(Math.max(1, Duration.between(cluster.time(), value.expiresAt()).toMillis()));
@@ -116,7 +121,7 @@ public final class CopyService {
                     + " source instead");
         }
         try {
-            values.delete(requester, source, WriteOptions.NONE.with(Conditions.NONE.andUnchanged(Optional.of(copied))));
+            values.delete(requester, source, WriteOptions.ifUnchanged(Optional.of(copied)));
         } catch (Problem problem) {
             throw new Problem(Kind.MOVE_INCOMPLETE, "the destination was written, but the source "
                     + (problem.kind() == Kind.PRECONDITION_FAILED

@@ -1,12 +1,14 @@
 package io.kadmos.service;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.access.Action;
+import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
@@ -16,6 +18,7 @@ import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
@@ -25,7 +28,6 @@ import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.IncomingBody;
 import io.kadmos.service.limits.Reserved;
-import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
@@ -60,7 +62,8 @@ public final class KeyValueService {
 
     /** Stores a value of any size. */
     public Written put(Requester requester, Key key, Content content, WriteOptions options) throws IOException {
-        return new AuditedOperation(requester, Action.PUT, key).write(() -> store(requester, key, content, options));
+        return new AuditedOperation(requester, Action.PUT, key)
+                .write(() -> store(requester.whileAllowed(Action.PUT, key), key, content, options));
     }
 
     private Written store(Requester requester, Key key, Content content, WriteOptions options) throws IOException {
@@ -82,13 +85,22 @@ public final class KeyValueService {
     public Written update(Requester requester, Key key, Update update, boolean keepsExpiry, WriteOptions options)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key).write(
-                () -> write(new Write(requester, key, update.kind(), options, new Write.Apply(update, keepsExpiry))));
+                () -> write(new Write(requester.whileAllowed(Action.UPDATE, key), key, update.kind(), options,
+                        new Write.Apply(update, keepsExpiry))));
     }
 
     /** Deletes a key, which need not exist. */
     public Written delete(Requester requester, Key key, WriteOptions options) throws IOException {
-        return new AuditedOperation(requester, Action.DELETE, key)
-                .write(() -> write(new Write(requester, key, "DELETE", options, new Write.Delete())));
+        return new AuditedOperation(requester, Action.DELETE, key).write(() -> write(
+                new Write(requester.whileAllowed(Action.DELETE, key), key, "DELETE", options, new Write.Delete())));
+    }
+
+    /** Writes the marker of a folder with this content type, or without one removes a marker that it has written. */
+    Written mark(Requester requester, Key folder, @Nullable String type, WriteOptions options) throws IOException {
+        Write write = new Write(requester.whileAllowed(Action.PUT, folder), folder, Write.MARKER, options,
+                type == null ? new Write.Delete() : new Write.Put(new Body(type, Bytes.EMPTY)));
+        return new AuditedOperation(requester, Action.PUT, folder, type == null ? "DELETE" : "PUT")
+                .write(() -> write(write));
     }
 
     private Written write(Write write) throws IOException {
@@ -99,10 +111,10 @@ public final class KeyValueService {
     public PendingOperation<Written> beginWrite(Requester requester, Key key, @Nullable Body value,
             WriteOptions options, CompletableFuture<?> turn) {
         Write write = value == null
-                ? new Write(requester, key, "DELETE", options, new Write.Delete())
-                : new Write(requester, key, "PUT", options, new Write.Put(value));
+                ? new Write(requester.whileAllowed(Action.DELETE, key), key, "DELETE", options, new Write.Delete())
+                : new Write(requester.whileAllowed(Action.PUT, key), key, "PUT", options, new Write.Put(value));
         return new AuditedOperation(requester, value == null ? Action.DELETE : Action.PUT, key)
-                .beginWrite(() -> policies.begin(write, turn)
+                .beginWrite(turn, () -> policies.begin(write)
                         .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent())));
     }
 
@@ -112,28 +124,40 @@ public final class KeyValueService {
         return policies.read(requester, key, consistency);
     }
 
-    /** Passes a range of an open value to a sink, which has received only a part if this throws. */
-    public void transfer(Requester requester, Body value, int start, int end, ValueSink sink) throws IOException {
+    /** Passes a range of a key's open value to a sink, which has received only a part if this throws. */
+    public void transfer(Requester requester, Key key, Body value, int start, int end, ValueSink sink)
+            throws IOException {
         try (var _ = policies.admitDownload(value)) {
-            large.read(requester, value, start, end, sink);
+            large.read(requester.whileAllowed(Action.READ, key), value, start, end, sink);
         }
     }
 
     /** Starts a read when {@code turn} completes or, if memory is short, when {@code next} does. Does not block. */
     public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
             CompletableFuture<?> next) {
-        return new AuditedOperation(requester, Action.READ, key)
-                .beginRead(() -> policies.beginRead(requester, key, turn, next));
+        CompletableFuture<?> allowedNext = next.thenRun(() -> requester.principal().require(Action.READ, key));
+        return new AuditedOperation(requester, Action.READ, key).beginRead(turn,
+                () -> policies.beginRead(requester, key, allowedNext));
     }
 
     /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */
     public Optional<String> historyOf(Key key) {
-        Policy policy = policies.policies().of(key);
-        return policy == null ? Optional.empty() : policy.historyOf(key);
+        return policies.historyOf(key);
     }
 
-    /** Lists one page of those keys of a range that the principal may read. */
+    /**
+     * Lists one page of those keys of a range that the principal may read.
+     *
+     * @throws Problem if the principal has lost a part of the range, because its listing would then seem complete
+     */
     public Reserved<RangePage> list(Requester requester, KeyRange range, int limit) {
-        return store.list(requester, KeyRanges.of(range, requester.principal().readable()), limit);
+        List<String> readable = requester.principal().readable();
+        List<String> lost = requester.principal().readableAtStart().stream()
+                .filter(prefix -> readable.stream().noneMatch(prefix::startsWith)).toList();
+        if (KeyRanges.of(range, lost).parts().stream()
+                .anyMatch(part -> !KeyRanges.of(part, readable).parts().equals(List.of(part)))) {
+            throw Principal.forbidden("the token has lost the read permission for keys of this listing");
+        }
+        return store.list(requester, KeyRanges.of(range, readable), limit);
     }
 }

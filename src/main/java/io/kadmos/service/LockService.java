@@ -97,8 +97,11 @@ public final class LockService {
             throws IOException {
         requester.principal().require(Action.UPDATE, key);
         Body lock = new Body(LockMark.addTo(holder.contentType()), holder.contentEncoding(), holder.value());
-        WriteOutcome outcome = policies.write(new Write(requester, key, Write.LOCK, options,
-                new Write.Apply(new Acquire(lock), options.timeToLive() == null)));
+        WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.LOCK,
+                options, new Write.Apply(new Acquire(lock), options.timeToLive() == null)));
+        if (outcome instanceof Written written) {
+            requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
+        }
         return reserve(requester,
                 outcome instanceof Refused(Held held) ? held : new Done(results.written(outcome, true)));
     }
@@ -124,7 +127,8 @@ public final class LockService {
     /** Sends the delete even if a condition is false, because only the write recognizes a retry. */
     private @Nullable Result tryForce(Requester requester, Key key, WriteOptions options) throws IOException {
         requireDelete(requester, key, "an UNLOCK without a body is a forced unlock");
-        WriteOutcome outcome = delete(requester, key, options, states.requireNoState(requester, key));
+        WriteOutcome outcome = delete(requester.whileAllowed(Action.DELETE, key), key, options,
+                states.requireNoState(requester, key));
         return outcome instanceof PreconditionFailed(var current) && options.conditions().hold(current)
                 ? null
                 : new Done(results.written(outcome, options.idempotencyKey().isPresent()));
@@ -148,7 +152,9 @@ public final class LockService {
             if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
                 return new Held(stored);
             }
-            WriteOutcome outcome = delete(requester, key, WriteOptions.NONE, version);
+            WriteOutcome outcome = delete(
+                    requester.whileAllowed(LockMark.isOn(stored) ? Action.UPDATE : Action.DELETE, key), key,
+                    WriteOptions.NONE, version);
             return outcome instanceof PreconditionFailed ? null : new Done(results.written(outcome, true));
         }
     }

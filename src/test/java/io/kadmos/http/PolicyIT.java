@@ -38,6 +38,8 @@ final class PolicyIT {
               - {prefix: large/, quota: 3MB}
               - {prefix: busy/, quota: 100KB}
               - {prefix: tofu/, history: {prefix: history/tofu/, keep: 90d}}
+              - {prefix: states/, history: {prefix: history/states/, keep: 90d, max-size: 20KB}}
+              - {prefix: locks/, quota: 10KB}
               - {prefix: sessions/, default-ttl: 1h}
               - {prefix: cache/, cache-size: 1GB}
             """;
@@ -141,8 +143,63 @@ final class PolicyIT {
         node.put("/kv/tofu/kept", "1");
         assertThat(node.put("/kv/tofu/kept?ttl=1s", "2").body()).contains("bad-ttl");
         assertThat(node.send("POST", "/kv/tofu/kept?touch&ttl=1s", "").body()).contains("bad-ttl");
-        assertThat(node.put("/kv/tofu/" + "k".repeat(480), "1").body()).contains("at most 450 bytes");
         assertThat(node.put("/kv/history/tofu/kept/forged", "1").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void aKeyOfTheMaximumLengthHasAHistoryOfItsOwn() {
+        String path = "/kv/tofu/" + "%C3%A4".repeat(253);
+        node.put(path + "1", "other");
+        node.send("DELETE", path + "1", "");
+        assertThat(Stream.of("1", "2").map(value -> node.put(path, value).statusCode())).containsExactly(201, 204);
+        assertThat(node.send("DELETE", path, "").statusCode()).isEqualTo(204);
+        assertThat(history(path)).containsExactly("1", "2");
+    }
+
+    @Test
+    void aFullHistoryDeletesTheOldestCopiesOfItsLargestKey() {
+        for (int i = 0; i < 3; i++) {
+            node.put("/kv/states/quiet", "q" + i);
+        }
+        IntStream.range(0, 200).forEach(i -> node.put("/kv/states/busy", i + " ".repeat(1_000)));
+        await().atMost(TIMEOUT).until(() -> usage("history/states/") <= 23_000);
+        assertThat(history("/kv/states/quiet")).containsExactly("q0", "q1");
+        assertThat(history("/kv/states/busy")).hasSizeGreaterThan(10).last().asString().startsWith("198");
+        for (int i = 0; i < 3; i++) {
+            node.put("/kv/states/huge", i + " ".repeat(50_000));
+        }
+        await().atMost(TIMEOUT).until(() -> usage("history/states/") < 60_000);
+        assertThat(history("/kv/states/huge")).singleElement().asString().startsWith("1");
+        assertThat(history("/kv/states/quiet")).containsExactly("q1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"locks/", "cache/locks/"})
+    void locksBeyondTheLimitOfTheirPrefixHaveASmallAllowance(String prefix) {
+        IntFunction<Integer> lock = i -> node.send("LOCK", "/kv/" + prefix + i, "a".repeat(100_000)).statusCode();
+        assertThat(node.send("LOCK", "/kv/" + prefix + "large", "a".repeat(1 << 20)).body()).contains("quota-exceeded");
+        assertThat(concurrently(8, i -> node.send("LOCK", "/kv/" + prefix + "c" + i, "a".repeat(200_000))))
+                .containsOnlyOnce(200).containsOnly(200, 507);
+        IntStream.range(0, 8).forEach(i -> node.send("UNLOCK", "/kv/" + prefix + "c" + i, ""));
+        assertThat(IntStream.of(0, 1, 2, 0).mapToObj(lock)).containsExactly(200, 200, 507, 200);
+        assertThat(node.send("LOCK", "/kv/" + prefix + 0, "b".repeat(100_000)).statusCode()).isEqualTo(423);
+        assertThat(node.send("POST", "/kv/" + prefix + "0?append", "a").statusCode()).isEqualTo(507);
+        assertThat(node.send("LOCK", "/kv/" + prefix + "small", "me").statusCode()).isEqualTo(200);
+        node.send("UNLOCK", "/kv/" + prefix + 0, "");
+        assertThat(lock.apply(2)).isEqualTo(200);
+        Stream.of("1", "2", "small").forEach(name -> node.send("UNLOCK", "/kv/" + prefix + name, ""));
+    }
+
+    @Test
+    void aFormerCacheReportsItsValuesThatStillExpire() throws IOException {
+        Files.writeString(file, POLICIES + "  - {prefix: former/, cache-size: 1GB}\n");
+        await().atMost(TIMEOUT).until(() -> usage("former/") >= 0);
+        node.put("/kv/former/a", "1");
+        Files.writeString(file, POLICIES + "  - {prefix: former/, write-once: true}\n");
+        await().atMost(TIMEOUT).until(() -> node.get("/cluster/usage").body().contains("\"formerCacheBytes\":137"));
+        assertThat(node.put("/kv/former/a", "1").statusCode()).isEqualTo(204);
+        assertThat(header(node.get("/kv/former/a"), "Kadmos-Expires-At")).isEmpty();
+        assertThat(node.get("/cluster/usage").body()).doesNotContain("formerCacheBytes");
     }
 
     @Test
@@ -195,7 +252,8 @@ final class PolicyIT {
 
     private static List<String> history(String path) {
         return JsonMapper.shared().readTree(node.get("/kv/?prefix=" + header(node.get(path), "Kadmos-History")).body())
-                .path("keys").valueStream().map(entry -> node.get("/kv/" + entry.path("key").asString()).body())
+                .path("keys").valueStream()
+                .map(entry -> node.get("/kv/" + entry.path("key").asString().replace("ä", "%C3%A4")).body())
                 .toList();
     }
 

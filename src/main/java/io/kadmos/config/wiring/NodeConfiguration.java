@@ -233,7 +233,9 @@ class NodeConfiguration {
         return new EventFeed(settings.http().ofOneAddress(EventFeed.MAX_SUBSCRIBERS));
     }
 
+    /** The audit log closes after the node, whose last operations still have to be logged. */
     @Bean(initMethod = "start")
+    @DependsOn("auditLog")
     NodeLifecycle nodeLifecycle(Node node, NodeIdentity identity) {
         return new NodeLifecycle(node, "node " + identity.nodeName() + " " + identity.id() + " on UDP "
                 + identity.advertised());

@@ -15,6 +15,11 @@ public final class Marks {
     /** The value was written under a cache policy (protocol.md P2). */
     public static final String CACHE = ";kadmos-cache=1";
 
+    /**
+     * The form of {@link #CACHE} for an entry whose writer chose the TTL. Versions that do not know it still evict the
+     * entry, and HTTP ignores the space that they leave at the end of the content type.
+     */
+    private static final String CACHE_WITH_OWN_TTL = " " + CACHE;
     private static final String FILE_TIME = ";kadmos-mtime=";
     private static final Pattern SECONDS = Pattern.compile("-?[0-9]{1,11}");
 
@@ -22,12 +27,30 @@ public final class Marks {
 
     /** The content type that clients see. */
     public static String visible(String stored) {
-        return withoutFileTime(without(CACHE, stored));
+        return withoutFileTime(withoutCache(stored));
     }
 
     /** The content type of a copy, which keeps the file time but is neither a lock nor a cache entry. */
     public static String ofCopy(String stored) {
-        return without(LOCK, without(CACHE, stored));
+        return without(LOCK, withoutCache(stored));
+    }
+
+    /** The content type of a cache entry. A type of the maximum length has no space to record an own TTL. */
+    public static String ofCacheEntry(String stored, boolean hasOwnTtl) {
+        String type = withoutCache(stored).stripTrailing();
+        return type + (hasOwnTtl && type.length() + CACHE_WITH_OWN_TTL.length() <= Body.MAX_CONTENT_TYPE
+                ? CACHE_WITH_OWN_TTL
+                : CACHE);
+    }
+
+    /** Whether the expiry of a value came from a cache policy, and not from its writer. */
+    public static boolean hasCacheExpiry(String stored) {
+        return stored.endsWith(CACHE) && !stored.endsWith(CACHE_WITH_OWN_TTL);
+    }
+
+    /** The content type of a value that is no longer a cache entry. */
+    public static String withoutCache(String stored) {
+        return without(stored.endsWith(CACHE_WITH_OWN_TTL) ? CACHE_WITH_OWN_TTL : CACHE, stored);
     }
 
     /** Adds the modification time of a file, in seconds since 1970, to a content type without marks. */
@@ -40,7 +63,7 @@ public final class Marks {
         int start = stored.lastIndexOf(FILE_TIME);
         return start < 0
                 ? Optional.empty()
-                : Optional.of(without(CACHE, stored).substring(start + FILE_TIME.length()))
+                : Optional.of(withoutCache(stored).substring(start + FILE_TIME.length()))
                         .filter(SECONDS.asMatchPredicate()).map(Long::parseLong).map(Instant::ofEpochSecond);
     }
 
@@ -48,7 +71,7 @@ public final class Marks {
     public static String withoutFileTime(String stored) {
         return fileTime(stored).isEmpty()
                 ? stored
-                : stored.substring(0, stored.lastIndexOf(FILE_TIME)) + (stored.endsWith(CACHE) ? CACHE : "");
+                : stored.substring(0, stored.lastIndexOf(FILE_TIME)) + stored.substring(withoutCache(stored).length());
     }
 
     /** The content type without any mark, so that a client cannot set one. */

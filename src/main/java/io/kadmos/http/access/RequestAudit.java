@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.access.AccessToken;
@@ -35,12 +36,13 @@ public final class RequestAudit implements KeyAudit {
 
     private final AuditLog log;
     private final String address;
-    private final @Nullable Key ownKey;
     private final boolean isOfKeys;
     private final Map<String, Object> details = new ConcurrentSkipListMap<>();
     /** Whether the key of a PUT, an update or an UNLOCK was changed, even if the response could not be sent. */
     private volatile boolean isStored;
-    private volatile boolean hasChangedOthers;
+    private volatile boolean hasChanged;
+    private volatile @Nullable Key ownKey;
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
 
     private RequestAudit(AuditLog log, HttpServletRequest request, Routes routes) {
         this.log = log;
@@ -63,40 +65,70 @@ public final class RequestAudit implements KeyAudit {
         }
     }
 
-    /** Writes the line of a request whose response has been sent, or whose stream has begun. */
-    public static void end(HttpServletRequest request, HttpServletResponse response) {
+    /** Names the key that the path stands for, if that is a folder whose final slash the path may lack. */
+    public static void name(HttpServletRequest request, Key key) {
         if (request.getAttribute(ATTRIBUTE) instanceof RequestAudit audit) {
+            audit.ownKey = key;
+        }
+    }
+
+    /** Writes a line for the start of a long request, whose end the node may not live to see. */
+    public static void started(HttpServletRequest request) {
+        if (request.getAttribute(ATTRIBUTE) instanceof RequestAudit audit) {
+            SequencedMap<String, Object> line = new LinkedHashMap<>();
+            line.put("operation", shortened(request.getMethod()));
+            audit.addTarget(request, line);
+            line.putAll(audit.details);
+            line.put("outcome", "started");
+            audit.log.record(TokenAuthorization.tokenOf(request).orElse(null), audit.address, line);
+        }
+    }
+
+    /** Writes the line of a request whose status is final, or whose stream has begun. Only the first call counts. */
+    public static void end(HttpServletRequest request, HttpServletResponse response) {
+        if (request.getAttribute(ATTRIBUTE) instanceof RequestAudit audit && !audit.hasEnded.getAndSet(true)) {
             audit.responded(request, response);
         }
     }
 
     @Override
     public void ended(Principal principal, String operation, Key key, KeyAudit.Result result) {
+        if (result instanceof KeyAudit.Changed) {
+            hasChanged = true;
+        }
         if (Objects.equals(key, ownKey)) {
-            if (result instanceof KeyAudit.Changed(var written)) {
-                details.put("version", written.applied().version().text());
+            if (result instanceof KeyAudit.Changed) {
+                describe(result, details);
                 isStored = !operation.equals("DELETE");
             }
             return;
         }
-        if (result instanceof KeyAudit.Changed) {
-            hasChangedOthers = true;
-        }
         int status = switch (result) {
             case KeyAudit.Changed(var written) ->
                 written.applied().created() && !operation.equals("DELETE") ? 201 : 204;
+            case KeyAudit.Unchanged _ -> 204;
             case KeyAudit.Found(var version) -> version.isPresent() ? 200 : 404;
             case KeyAudit.Failed(var problem) -> problem.status();
         };
         if (isWanted(operation, status)) {
             SequencedMap<String, Object> line = line(operation, key, status,
                     result instanceof KeyAudit.Failed(var problem) ? problem : null);
-            switch (result) {
-                case KeyAudit.Changed(var written) -> line.put("version", written.applied().version().text());
-                case KeyAudit.Found(var version) -> version.ifPresent(each -> line.put("version", each.text()));
-                case KeyAudit.Failed _ -> {}
-            }
+            describe(result, line);
             log.record(principal.token(), address, line);
+        }
+    }
+
+    private static void describe(KeyAudit.Result result, Map<String, Object> line) {
+        switch (result) {
+            case KeyAudit.Changed(var written) -> {
+                line.put("version", written.applied().version().text());
+                Optional.ofNullable(written.applied().expiresAt())
+                        .ifPresent(time -> line.put("expiresAt", time.toString()));
+            }
+            case KeyAudit.Unchanged(var version) ->
+                line.putAll(Map.of("version", version.text(), "outcome", "not-applied"));
+            case KeyAudit.Found(var version) -> version.ifPresent(each -> line.put("version", each.text()));
+            case KeyAudit.Failed _ -> {}
         }
     }
 
@@ -107,26 +139,33 @@ public final class RequestAudit implements KeyAudit {
         boolean isBatch = method.equals("POST") && path.equals(KeyPath.PREFIX);
         AccessToken who = TokenAuthorization.tokenOf(request).orElse(null);
         if ((isBatch && status == 200) || !(isWanted(method, status) || path.equals("/cluster/export"))
-                || (who == null && !log.admitsUnauthenticated())) {
+                || !log.admits(who)) {
             return;
         }
         Problem problem = (Problem) request.getAttribute(Problem.class.getName());
         SequencedMap<String, Object> line = line(method, ownKey, status, problem);
-        if (ownKey == null) {
-            line.put("path", path);
-            List.of("prefix", "key").forEach(name -> parameter(request, name).ifPresent(text -> line.put(name, text)));
-        }
+        addTarget(request, line);
         Optional.ofNullable(response.getHeader("Kadmos-Version")).filter(_ -> !method.equals("COPY"))
                 .ifPresent(version -> line.put("version", version));
         if (isStored) {
             line.put("outcome", "applied");
-        } else if (method.equals("UNLOCK") && status < 300) {
-            line.put("outcome", "not-applied"); // there was no lock
-        } else if (status >= 400 && hasChangedOthers) {
+        } else if (isOfKeys && !hasChanged && "applied".equals(line.get("outcome"))) {
+            line.put("outcome", "not-applied"); // there was no lock, or a write-once key already had the bytes
+        } else if (status >= 400 && hasChanged) {
             line.put("outcome", "unknown");
         }
         line.putAll(details);
         log.record(who, address, line);
+    }
+
+    private void addTarget(HttpServletRequest request, Map<String, Object> line) {
+        Key key = ownKey;
+        if (key != null) {
+            line.put("key", key.text());
+        } else {
+            line.put("path", shortened(request.getRequestURI()));
+            List.of("prefix", "key").forEach(name -> parameter(request, name).ifPresent(text -> line.put(name, text)));
+        }
     }
 
     private boolean isWanted(String operation, int status) {

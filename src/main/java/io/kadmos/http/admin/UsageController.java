@@ -32,15 +32,21 @@ final class UsageController {
             boolean cacheReserveReached,
             List<PrefixView> prefixes) {}
 
-    /** The counts are null until some node has counted the prefix. */
+    /**
+     * The counts are null until some node has counted the prefix.
+     *
+     * @param formerCacheBytes of the values that expire and were written while the prefix was a cache; null if none
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record PrefixView(String prefix, List<String> policy, @Nullable Long keys, @Nullable Long bytes,
-            @Nullable Long limit, @Nullable Long unevictableBytes) {
+            @Nullable Long limit, @Nullable Long unevictableBytes, @Nullable Long formerCacheBytes) {
 
         static PrefixView of(Policy policy, Optional<PrefixUsage> usage) {
             return new PrefixView(policy.prefix(), policy.options(), usage.map(PrefixUsage::keys).orElse(null),
                     usage.map(PrefixUsage::bytes).orElse(null), policy.limitBytes() == 0 ? null : policy.limitBytes(),
-                    usage.filter(_ -> policy.isCache()).map(each -> each.bytes() - each.evictableBytes()).orElse(null));
+                    usage.filter(_ -> policy.isCache()).map(each -> each.bytes() - each.evictableBytes()).orElse(null),
+                    usage.filter(_ -> !policy.isCache()).map(PrefixUsage::evictableBytes).filter(bytes -> bytes > 0)
+                            .orElse(null));
         }
     }
 

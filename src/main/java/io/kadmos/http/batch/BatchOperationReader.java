@@ -140,8 +140,10 @@ final class BatchOperationReader {
     }
 
     private Reply begin(BatchOperation order) {
+        CompletableFuture<?> previous = latest.getOrDefault(order.key(), NOW);
+        // The previous operation ends on the event loop, which must not wait for the check of a token.
         CompletableFuture<?> turn = CompletableFuture.allOf(taken[count % MAX_BEGUN],
-                latest.getOrDefault(order.key(), NOW));
+                previous.isDone() ? NOW : previous.thenRunAsync(() -> {}, Thread::startVirtualThread));
         try {
             Reply reply = switch (order) {
                 case BatchOperation.Get get -> read(get, turn);

@@ -4,6 +4,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.problem.Problem;
@@ -31,8 +32,8 @@ public final class ResponseBody {
 
         void read(Body value, int start, int end, ValueSink sink) throws IOException;
 
-        static Downloads of(KeyValueService service, Requester requester) {
-            return (value, start, end, sink) -> service.transfer(requester, value, start, end, sink);
+        static Downloads of(KeyValueService service, Requester requester, Key key) {
+            return (value, start, end, sink) -> service.transfer(requester, key, value, start, end, sink);
         }
     }
 

@@ -117,7 +117,7 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
                 : service.open(exchange.requester(), key, consistency)) {
             Read.Value value = found.get().orElseThrow(() -> Outcomes.notFound(consistency));
             new ValueResponse(value, exchange.request(), exchange.response(), Instant.now()).write(conditions,
-                    ResponseBody.Downloads.of(service, exchange.requester()));
+                    ResponseBody.Downloads.of(service, exchange.requester(), key));
         }
     }
 

@@ -14,6 +14,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.Written;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
@@ -131,6 +132,7 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
             response.setStatus(HttpServletResponse.SC_OK);
             response.setContentType(Update.TEXT);
             response.setContentLength(value.value().length());
+            RequestAudit.end(exchange.request(), response); // a client that does not read can block the next line
             response.getOutputStream().write(value.value().array());
         }
     }

@@ -49,7 +49,7 @@ record Locks(LockService locks, KeyValueService values, BodyReader bodies) {
                 throw webDavUnsupported();
             }
             Body lock = new Body(contentType, contentEncoding, holder.get());
-            respond(exchange, locks.acquire(exchange.requester(), key, lock, options), exchange::stored);
+            respond(exchange, key, locks.acquire(exchange.requester(), key, lock, options), exchange::stored);
         }
     }
 
@@ -64,11 +64,11 @@ record Locks(LockService locks, KeyValueService values, BodyReader bodies) {
         try (Reserved<Bytes> claim = bodies.read(request)) {
             WriteOptions options = new WriteOptions(conditions,
                     claim.get().length() == 0 ? RequestHeaders.idempotencyKey(request) : Optional.empty(), null);
-            respond(exchange, locks.release(exchange.requester(), key, claim.get(), options), _ -> {});
+            respond(exchange, key, locks.release(exchange.requester(), key, claim.get(), options), _ -> {});
         }
     }
 
-    private void respond(Exchange exchange, Reserved<LockService.Result> result, Consumer<Written> headers)
+    private void respond(Exchange exchange, Key key, Reserved<LockService.Result> result, Consumer<Written> headers)
             throws IOException {
         try (result) {
             if (result.get() instanceof LockService.Done(var written)) {
@@ -77,7 +77,7 @@ record Locks(LockService locks, KeyValueService values, BodyReader bodies) {
             } else if (result.get() instanceof LockService.Held(var holder)) {
                 exchange.response().setHeader("Cache-Control", "no-store");
                 new ResponseBody(holder, exchange.request(), exchange.response()).send(LockService.LOCKED,
-                        ResponseBody.Downloads.of(values, exchange.requester()));
+                        ResponseBody.Downloads.of(values, exchange.requester(), key));
             }
         }
     }

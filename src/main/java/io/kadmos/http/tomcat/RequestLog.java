@@ -41,6 +41,7 @@ final class RequestLog extends ValveBase implements AccessLog {
     public void invoke(Request request, Response response) throws IOException, ServletException {
         RequestAudit.begin(audit, request, routes);
         getNext().invoke(request, response);
+        RequestAudit.end(request, response); // before the response is flushed, which the client can delay
         if (request.isAsync()) {
             log(request, response, System.nanoTime() - request.getCoyoteRequest().getStartTimeNanos());
             request.setAttribute(REPORTED, true);

@@ -127,7 +127,7 @@ final class DavFrontEnd implements FrontEnd {
         try (var found = values.open(exchange.requester(), key, Consistency.LINEARIZABLE)) {
             new ValueResponse(found.get().orElseThrow(() -> Outcomes.notFound(Consistency.LINEARIZABLE)),
                     exchange.request(), exchange.response(), Instant.now())
-                    .write(conditions, ResponseBody.Downloads.of(values, exchange.requester()));
+                    .write(conditions, ResponseBody.Downloads.of(values, exchange.requester(), key));
         }
     }
 

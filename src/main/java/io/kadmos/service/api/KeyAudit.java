@@ -20,6 +20,9 @@ public interface KeyAudit {
     /** A write was applied. */
     record Changed(Written written) implements Result {}
 
+    /** A write succeeded without a change, because a write-once key already had its bytes. */
+    record Unchanged(Version version) implements Result {}
+
     /** A read returned this version, or found no value. */
     record Found(Optional<Version> version) implements Result {}
 

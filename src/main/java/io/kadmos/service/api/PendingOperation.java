@@ -1,12 +1,11 @@
 package io.kadmos.service.api;
 
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.problem.Problem;
 
@@ -37,38 +36,51 @@ public final class PendingOperation<T> implements AutoCloseable {
         return new PendingOperation<>(running, () -> function.apply(await()), release);
     }
 
-    /**
-     * The same operation, which reports its result or its problem once. If it is closed without having been awaited,
-     * it reports when it has finished, unless it never started.
-     */
-    public PendingOperation<T> reporting(Consumer<T> succeeded, Consumer<Problem> failed) {
-        AtomicBoolean isTaken = new AtomicBoolean();
-        return new PendingOperation<>(running, () -> {
-            isTaken.set(true);
-            try {
-                T value = await();
-                succeeded.accept(value);
-                return value;
-            } catch (Problem problem) {
-                failed.accept(problem);
-                throw problem;
-            }
-        }, () -> {
-            release.run();
-            if (!isTaken.getAndSet(true)) {
-                var _ = running.whenCompleteAsync((_, failure) -> reportLate(failure, succeeded, failed),
-                        Thread::startVirtualThread);
-            }
+    /** The operation that a function starts when {@code turn} completes. It never starts if {@code turn} fails. */
+    public static <T> PendingOperation<T> after(CompletableFuture<?> turn, Supplier<PendingOperation<T>> start) {
+        CompletableFuture<PendingOperation<T>> started = turn.thenApply(_ -> start.get());
+        return new PendingOperation<>(started.thenCompose(PendingOperation::end), () -> join(started).await(), () -> {
+            var _ = started.thenAccept(PendingOperation::close);
         });
     }
 
-    private void reportLate(@Nullable Throwable failure, Consumer<T> succeeded, Consumer<Problem> failed) {
+    /** The result of a future whose steps all have timeouts. @throws Problem if it has failed with one */
+    public static <T> T join(CompletableFuture<T> result) {
         try {
-            if (failure == null || !(failure.getCause() instanceof CancellationException)) {
-                succeeded.accept(await());
+            return result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof Problem problem ? problem : e;
+        }
+    }
+
+    /**
+     * The same operation, which reports its result or its problem once, as soon as it has one. A client that does not
+     * read its results therefore cannot delay the report. An operation that never starts is not reported.
+     */
+    public PendingOperation<T> reporting(Consumer<T> succeeded, Consumer<Problem> failed) {
+        AtomicBoolean isTaken = new AtomicBoolean();
+        CompletableFuture<T> reported = new CompletableFuture<>();
+        Runnable report = () -> {
+            if (!isTaken.getAndSet(true)) {
+                report(reported, succeeded, failed);
             }
+        };
+        return new PendingOperation<>(running.whenComplete((_, _) -> report.run()), () -> {
+            report.run();
+            return join(reported);
+        }, release);
+    }
+
+    private void report(CompletableFuture<T> reported, Consumer<T> succeeded, Consumer<Problem> failed) {
+        try {
+            T value = await();
+            succeeded.accept(value);
+            reported.complete(value);
         } catch (Problem problem) {
             failed.accept(problem);
+            reported.completeExceptionally(problem);
+        } catch (RuntimeException e) {
+            reported.completeExceptionally(e);
         }
     }
 

@@ -1,16 +1,21 @@
 package io.kadmos.service.api;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.access.Action;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.call.RequestTrace;
+import io.kadmos.dht.id.Key;
 
 /**
  * On whose behalf an operation runs.
  *
  * @param progress runs after each wait for the node during a stream, so that the client's time limits can restart
+ * @param permission throws if the client has lost the right to the operation. It runs before each commit and chunk
  */
-public record Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit) {
+public record Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit,
+        Runnable permission) {
 
     /** The node itself, in work that was authorized as a whole. */
     public static final Requester NODE = new Requester(Principal.UNRESTRICTED);
@@ -19,8 +24,22 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
         this(principal, null, () -> {}, KeyAudit.NONE);
     }
 
+    public Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit) {
+        this(principal, trace, progress, audit, () -> {});
+    }
+
     /** The same client, for work on other threads, which must not touch its connection. */
     public Requester detached(@Nullable RequestTrace ofWork) {
-        return new Requester(principal, ofWork, () -> {}, audit);
+        return new Requester(principal, ofWork, () -> {}, audit, permission);
+    }
+
+    /** The same client in an operation that a revocation stops, but the expiry of its token does not. */
+    public Requester whileAllowed(Action action, Key key) {
+        return whilePermitted(client -> client.require(action, key));
+    }
+
+    /** Like {@link #whileAllowed}, with a check that throws if a permission is missing. */
+    public Requester whilePermitted(Consumer<Principal> check) {
+        return new Requester(principal, trace, progress, audit, () -> check.accept(principal.ignoringExpiry()));
     }
 }

@@ -4,18 +4,42 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
-/** What a client can specify for any write. Writes with the same idempotency key, kind and key are applied once. */
-public record WriteOptions(Conditions conditions, Optional<String> idempotencyKey, @Nullable Duration timeToLive) {
+/**
+ * What a client can specify for any write. Writes with the same idempotency key, kind and key are applied once.
+ *
+ * @param movedFrom the key that will be deleted after this write, if the write is a part of a move
+ */
+public record WriteOptions(Conditions conditions, Optional<String> idempotencyKey, @Nullable Duration timeToLive,
+        @Nullable Key movedFrom) {
 
     public static final WriteOptions NONE = new WriteOptions(Conditions.NONE, Optional.empty(), null);
     private static final int MAX_LENGTH = 64;
 
+    public WriteOptions(Conditions conditions, Optional<String> idempotencyKey, @Nullable Duration timeToLive) {
+        this(conditions, idempotencyKey, timeToLive, null);
+    }
+
+    /** The options of a write that requires the version that was read, or that the key is still absent. */
+    public static WriteOptions ifUnchanged(Optional<Version> read) {
+        return NONE.with(Conditions.NONE.andUnchanged(read));
+    }
+
     public WriteOptions with(Conditions others) {
-        return new WriteOptions(others, idempotencyKey, timeToLive);
+        return new WriteOptions(others, idempotencyKey, timeToLive, movedFrom);
+    }
+
+    public WriteOptions withTimeToLive(@Nullable Duration other) {
+        return new WriteOptions(conditions, idempotencyKey, other, movedFrom);
+    }
+
+    public WriteOptions withMovedFrom(@Nullable Key source) {
+        return new WriteOptions(conditions, idempotencyKey, timeToLive, source);
     }
 
     /** Validates and returns an Idempotency-Key. @throws Problem if it is malformed */

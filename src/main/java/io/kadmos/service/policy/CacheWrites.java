@@ -15,6 +15,8 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.Write;
+import io.kadmos.service.value.LockMark;
+import io.kadmos.service.value.Representation;
 
 /** Marks the values of a cache as evictable, and keeps them out of the cache reserve (protocol.md P3). Thread-safe. */
 record CacheWrites(KeyOperations store, CacheShare memory) {
@@ -23,33 +25,44 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(200);
 
-    WriteOutcome write(Write write) throws IOException {
+    WriteOutcome write(Policy cache, Write requested) throws IOException {
+        boolean hasOwnTtl = requested.options().timeToLive() != null;
+        Write write = cache.withDefaultTtl(requested);
         awaitSpace(write.requester());
         return switch (write.change()) {
-            case Write.Put(var body) -> store.write(write.with(new Write.Put(marked(body))));
+            case Write.Put(var body) -> store.write(write.with(new Write.Put(marked(body, hasOwnTtl))));
             case Write.Upload(var content) -> {
                 try (var _ = memory.admitStream()) {
-                    yield store.write(write.with(CheckedUpload.of(content, marked(content.contentType()),
-                            _ -> awaitSpace(write.requester()))));
+                    yield store.write(write.with(CheckedUpload.of(content, marked(content.contentType(), hasOwnTtl),
+                            (_, _) -> awaitSpace(write.requester()))));
                 }
             }
-            case Write.Apply update -> store
-                    .write(write
-                            .with(CheckedUpdate.of(update, (present, next) -> present == null ? marked(next) : next)));
+            case Write.Apply update -> store.write(write.with(CheckedUpdate.of(update, (present, next) -> {
+                if (present != null && LockMark.isOn(present) && next.value().length() > present.value().length()) {
+                    throw LockAllowance.exceeded(cache, "an update must not enlarge a lock");
+                }
+                boolean setsExpiry = present == null || (isMarked(present) && !update.keepsExpiry());
+                return setsExpiry ? marked(next, hasOwnTtl) : next;
+            })));
             case Write.Delete _ -> throw new IllegalArgumentException("a delete must not wait for space");
         };
     }
 
-    private static Body marked(Body body) {
-        return new Body(marked(body.contentType()), body.contentEncoding(), body.value());
+    static boolean isMarked(Body value) {
+        return Representation.of(value).storedType().endsWith(Marks.CACHE);
     }
 
-    private static String marked(String contentType) {
-        int most = Body.MAX_CONTENT_TYPE - Marks.CACHE.length();
-        if (contentType.length() > most) {
-            throw new Problem(Kind.BAD_REQUEST, "in a cache, Content-Type must be at most " + most + " bytes");
+    private static Body marked(Body body, boolean hasOwnTtl) {
+        return Representation.retyped(body, type -> marked(type, hasOwnTtl));
+    }
+
+    private static String marked(String contentType, boolean hasOwnTtl) {
+        String marked = Marks.ofCacheEntry(contentType, hasOwnTtl);
+        if (marked.length() > Body.MAX_CONTENT_TYPE) {
+            throw new Problem(Kind.BAD_REQUEST, "in a cache, Content-Type must be at most "
+                    + (Body.MAX_CONTENT_TYPE - Marks.CACHE.length()) + " bytes");
         }
-        return contentType + Marks.CACHE;
+        return marked;
     }
 
     private void awaitSpace(Requester requester) {

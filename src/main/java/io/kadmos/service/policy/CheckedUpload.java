@@ -2,7 +2,6 @@ package io.kadmos.service.policy;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.function.LongConsumer;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.service.api.Content;
@@ -13,16 +12,22 @@ import io.kadmos.service.store.Write;
 final class CheckedUpload extends BulkInputStream {
 
     private final InputStream source;
-    private final LongConsumer check;
+    private final Check check;
     private long received;
     private long checked;
 
-    private CheckedUpload(InputStream source, LongConsumer check) {
+    @FunctionalInterface
+    interface Check {
+
+        void accept(long length, boolean isComplete);
+    }
+
+    private CheckedUpload(InputStream source, Check check) {
         this.source = source;
         this.check = check;
     }
 
-    static Write.Upload of(Content content, String contentType, LongConsumer check) {
+    static Write.Upload of(Content content, String contentType, Check check) {
         return new Write.Upload(new Content(contentType, content.contentEncoding(), content.length(),
                 new CheckedUpload(content.bytes(), check)));
     }
@@ -33,7 +38,7 @@ final class CheckedUpload extends BulkInputStream {
         received += Math.max(0, count);
         if (count < 0 || received - checked >= Body.MAX_VALUE_BYTES) {
             checked = received;
-            check.accept(received);
+            check.accept(received, count < 0);
         }
         return count;
     }

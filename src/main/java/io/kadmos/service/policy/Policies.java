@@ -42,9 +42,13 @@ public record Policies(List<Policy> all) {
         String text = all.stream()
                 .flatMap(each -> Stream.of(each.prefix(), each.cacheBytes(), each.quotaBytes(),
                         String.valueOf(each.writeOnceExcept()), String.valueOf(each.defaultTtl()),
-                        each.history() == null ? "" : each.history().prefix() + each.history().keep()))
+                        each.history() == null ? "" : text(each.history())))
                 .map(Object::toString).collect(Collectors.joining("\n"));
         return all.isEmpty() ? 0 : Id.ofKey(text.getBytes(StandardCharsets.UTF_8)).high();
+    }
+
+    private static String text(Policy.History history) {
+        return history.prefix() + history.keep() + (history.maxBytes() == 0 ? "" : " " + history.maxBytes());
     }
 
     PrefixRules rules(double cacheReserve) {

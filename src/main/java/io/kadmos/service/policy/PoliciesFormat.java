@@ -88,9 +88,9 @@ final class PoliciesFormat {
         if (node == null) {
             return null;
         }
-        Map<String, Node> members = members(node, "history", "prefix", "keep");
+        Map<String, Node> members = members(node, "history", "prefix", "keep", "max-size");
         Policy.History history = new Policy.History(prefix(required(node, members, "prefix")),
-                duration(required(node, members, "keep"), "keep"));
+                duration(required(node, members, "keep"), "keep"), size(members.get("max-size"), "max-size"));
         policies.add(new Policy(history.prefix(), 0, 0, null, history, null));
         return history;
     }

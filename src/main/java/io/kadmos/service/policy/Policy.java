@@ -2,12 +2,12 @@ package io.kadmos.service.policy;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.service.store.Write;
 
 /**
  * The rules for the keys with one prefix. Immutable.
@@ -20,8 +20,8 @@ import io.kadmos.dht.id.Key;
 public record Policy(String prefix, long cacheBytes, long quotaBytes, @Nullable List<String> writeOnceExcept,
         @Nullable History history, @Nullable Duration defaultTtl) {
 
-    /** Where replaced values are archived, and for how long. */
-    public record History(String prefix, Duration keep) {}
+    /** Where replaced values are archived, for how long, and up to which size; 0 for any size. */
+    public record History(String prefix, Duration keep, long maxBytes) {}
 
     public boolean isCache() {
         return cacheBytes > 0;
@@ -38,16 +38,19 @@ public record Policy(String prefix, long cacheBytes, long quotaBytes, @Nullable 
                 && writeOnceExcept.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name));
     }
 
-    /** The prefix of the archived values of a key, if this policy keeps any. */
-    public Optional<String> historyOf(Key key) {
-        return history == null || isArchive()
-                ? Optional.empty()
-                : Optional.of(history.prefix + key.text().substring(prefix.length()) + "/");
+    /** Whether this policy archives the values that writes replace. */
+    boolean keepsHistory() {
+        return history != null && !isArchive();
     }
 
-    /** The cache size or the quota; 0 if there is neither. */
+    /** The same write, with this policy's TTL unless it has its own. */
+    Write withDefaultTtl(Write write) {
+        return write.options().timeToLive() == null ? write.with(write.options().withTimeToLive(defaultTtl)) : write;
+    }
+
+    /** The cache size, the quota or the size of an archive; 0 if there is none. */
     public long limitBytes() {
-        return Math.max(cacheBytes, quotaBytes);
+        return history != null && isArchive() ? history.maxBytes : Math.max(cacheBytes, quotaBytes);
     }
 
     /** The names of the options that apply, for reports. */

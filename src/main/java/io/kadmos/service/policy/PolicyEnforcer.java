@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -17,7 +16,6 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
@@ -25,14 +23,13 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
-import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.Representation;
+import io.kadmos.service.value.FolderMarker;
 
 /**
  * Applies the prefix policies. The services pass every client's read and write through it, so no front end can bypass a
@@ -46,6 +43,7 @@ public final class PolicyEnforcer {
     private final CacheShare memory;
     private final CacheWrites caches;
     private final Quotas quotas;
+    private final LockAllowance locks;
     private final WriteOnce writeOnce;
     private final ValueHistory history;
     private final Map<String, CacheReads> reads = new ConcurrentHashMap<>();
@@ -61,8 +59,9 @@ public final class PolicyEnforcer {
         this.memory = memory;
         this.caches = new CacheWrites(store, memory);
         this.quotas = new Quotas(store);
+        this.locks = new LockAllowance(store, quotas);
         this.writeOnce = new WriteOnce(store, large, quotas);
-        this.history = new ValueHistory(store, large, settings.maxKeyBytes());
+        this.history = new ValueHistory(store, large, new HistoryLimit(store), settings.maxKeyBytes());
     }
 
     /** Puts policies in force. Caches must leave the given share of each node's capacity free. */
@@ -91,7 +90,11 @@ public final class PolicyEnforcer {
     /** Applies a write once. @throws Problem if a policy forbids it */
     public WriteOutcome write(Write write) throws IOException {
         Policy policy = policies.of(write.key());
-        WriteOutcome outcome = policy == null ? store.write(write) : write(policy, write);
+        FormerCacheUpdate.Writer writer = each -> policy == null ? store.write(each) : write(policy, each);
+        WriteOutcome outcome = write.change() instanceof Write.Apply update && !write.kind().equals(Write.LOCK)
+                && (policy == null || !policy.isCache())
+                        ? FormerCacheUpdate.write(write, update, writer)
+                        : writer.write(write);
         if (outcome instanceof Refused(CheckedUpdate.Violation(var problem))) {
             throw problem;
         }
@@ -100,7 +103,8 @@ public final class PolicyEnforcer {
 
     private WriteOutcome write(Policy policy, Write write) throws IOException {
         boolean isLock = write.kind().equals(Write.LOCK);
-        if (!isLock && policy.historyOf(write.key()).isPresent()) {
+        boolean isMarker = write.kind().equals(Write.MARKER);
+        if (policy.keepsHistory() && !isLock && !isMarker) {
             return history.write(policy, write);
         }
         if (write.change() instanceof Write.Delete) {
@@ -110,44 +114,42 @@ public final class PolicyEnforcer {
             throw new Problem(Kind.FORBIDDEN, "the prefix " + policy.prefix() + " holds a history, whose keys can only"
                     + " be read and deleted");
         }
-        WriteOptions options = write.options();
-        Write expiring = options.timeToLive() != null
-                ? write
-                : new Write(write.requester(), write.key(), write.kind(),
-                        new WriteOptions(options.conditions(), options.idempotencyKey(), policy.defaultTtl()),
-                        write.change());
-        if (policy.isWriteOnce(write.key())) {
-            if (options.timeToLive() != null) {
+        if (policy.isWriteOnce(write.key()) && !isMarker) {
+            if (write.options().timeToLive() != null) {
                 throw WriteOnce.violation(policy, "its keys cannot have a TTL");
             }
-            return writeOnce.write(policy, expiring);
+            return writeOnce.write(policy, policy.withDefaultTtl(write));
         }
-        if (isLock) {
-            return store.write(write);
+        if (isLock && write.change() instanceof Write.Apply acquisition) {
+            return policy.limitBytes() > 0 ? locks.acquire(policy, write, acquisition) : store.write(write);
         }
-        return policy.isCache() ? caches.write(expiring) : quotas.write(policy, expiring);
+        if (isMarker && write.change() instanceof Write.Put(var marker)
+                && FolderMarker.parse(marker.contentType()).isPresent()) {
+            return quotas.write(policy, write); // it protects the files of its source, so it must not expire
+        }
+        return policy.isCache() ? caches.write(policy, write) : quotas.write(policy, policy.withDefaultTtl(write));
     }
 
-    /** Starts a write when {@code turn} completes. A policy takes several steps, so it gets a thread. */
-    public PendingOperation<WriteOutcome> begin(Write write, CompletableFuture<?> turn) {
+    /** Starts a write. A policy takes several steps, so it gets a thread. */
+    public PendingOperation<WriteOutcome> begin(Write write) {
         if (policies.of(write.key()) == null) {
-            return store.begin(write, turn);
+            return store.begin(write);
         }
         Requester detached = write.requester().detached(write.requester().trace());
-        CompletableFuture<WriteOutcome> result = turn.thenApplyAsync(_ -> {
+        CompletableFuture<WriteOutcome> result = CompletableFuture.supplyAsync(() -> {
             try {
                 return write(new Write(detached, write.key(), write.kind(), write.options(), write.change()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }, Thread::startVirtualThread);
-        return new PendingOperation<>(result, () -> {
-            try {
-                return result.join(); // each step has a timeout
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof Problem problem ? problem : e;
-            }
-        }, () -> {});
+        return new PendingOperation<>(result, () -> PendingOperation.join(result), () -> {});
+    }
+
+    /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */
+    public Optional<String> historyOf(Key key) {
+        Policy policy = policies.of(key);
+        return policy == null || !policy.keepsHistory() ? Optional.empty() : Optional.of(history.folder(policy, key));
     }
 
     /** Reads a key for a client. */
@@ -162,12 +164,11 @@ public final class PolicyEnforcer {
     }
 
     /** Like {@link KeyOperations#beginRead}, for a client. */
-    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
-            CompletableFuture<?> next) {
+    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> next) {
         Policy cache = cacheOf(key);
         return cache == null
-                ? store.beginRead(requester, key, null, turn, next)
-                : store.beginRead(requester, key, memory.values(), turn, next).map(found -> counted(cache, found));
+                ? store.beginRead(requester, key, null, next)
+                : store.beginRead(requester, key, memory.values(), next).map(found -> counted(cache, found));
     }
 
     private Optional<Read.Value> counted(Policy cache, Optional<Read.Value> found) {
@@ -182,16 +183,12 @@ public final class PolicyEnforcer {
 
     /** Waits until a value may be downloaded; null unless it is a large cache entry. */
     public @Nullable Reserved<Boolean> admitDownload(Body value) {
-        return Manifest.isIn(value) && isMarked(value) ? memory.admitStream() : null;
+        return Manifest.isIn(value) && CacheWrites.isMarked(value) ? memory.admitStream() : null;
     }
 
     /** Whether the cluster may evict a value at any time. */
     public boolean isEvictable(Key key, Read.Value value) {
-        return cacheOf(key) != null && value.expiresAt() != null && isMarked(value.body());
-    }
-
-    private static boolean isMarked(Body value) {
-        return Representation.of(value).storedType().endsWith(Marks.CACHE);
+        return cacheOf(key) != null && value.expiresAt() != null && CacheWrites.isMarked(value.body());
     }
 
     private @Nullable Policy cacheOf(Key key) {

@@ -1,31 +1,41 @@
 package io.kadmos.service.policy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.NodeCalls;
 import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 
 /**
- * Rejects growth past a quota. It adds this node's writes in progress to the cluster's usage. Writes pass while no node
- * has counted the prefix. Thread-safe.
+ * Rejects growth past a quota. A write claims its bytes from just before its commit until the usage includes them. Only
+ * the usage can refuse a write: one that does not fit beside the claims of others waits for those, which may still
+ * fail. Writes pass while no node has counted the prefix. Thread-safe.
  */
 final class Quotas {
 
+    /** A claim lasts for one commit. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    /** A move stores its copy before it deletes its source, and must work in a full quota. */
+    private static final int QUOTAS_FOR_MOVES = 2;
+
     private final KeyOperations store;
-    private final Map<String, AtomicLong> inProgress = new ConcurrentHashMap<>();
+    private final Map<String, Claims> claims = new ConcurrentHashMap<>();
 
     Quotas(KeyOperations store) {
         this.store = store;
@@ -35,81 +45,135 @@ final class Quotas {
         if (policy.quotaBytes() == 0) {
             return store.write(write);
         }
+        return switch (write.change()) {
+            case Write.Put(var body) -> write(policy, write, body.value().length());
+            case Write.Upload(var content) -> {
+                try (Claim claim = new Claim(policy, write)) {
+                    claim.check(Math.max(0, content.length()), false);
+                    yield store.write(write.with(CheckedUpload.of(content, content.contentType(), claim::check)));
+                }
+            }
+            case Write.Apply update -> {
+                long used = used(policy);
+                yield store.write(write.with(CheckedUpdate.of(update, (present, next) -> {
+                    require(policy, used, size(write.key(), next) - size(write.key(), present), policy.quotaBytes());
+                    return next;
+                })));
+            }
+            case Write.Delete _ -> store.write(write);
+        };
+    }
+
+    /** Applies a write that stores a value of a known length. */
+    WriteOutcome write(Policy policy, Write write, long length) throws IOException {
         try (Claim claim = new Claim(policy, write)) {
-            return store.write(write.with(switch (write.change()) {
-                case Write.Put put -> {
-                    claim.raiseTo(put.body().value().length());
-                    yield put;
-                }
-                case Write.Upload(var content) -> {
-                    claim.raiseTo(Math.max(0, content.length()));
-                    yield CheckedUpload.of(content, content.contentType(), claim::raiseTo);
-                }
-                case Write.Apply apply -> checked(apply, policy, write.key());
-                case Write.Delete delete -> delete;
-            }));
+            claim.check(length, true);
+            return store.write(write);
         }
     }
 
-    private Write.Apply checked(Write.Apply update, Policy policy, Key key) {
-        long used = used(policy);
-        return CheckedUpdate.of(update, (present, next) -> {
-            require(policy, used, 0, size(key, next) - size(key, present));
-            return next;
-        });
+    /** The claims on one prefix. Both sums only grow, so that a claim that ends during a check still counts. */
+    private static final class Claims {
+
+        private long begun;
+        private long ended;
+
+        synchronized long ended() {
+            return ended;
+        }
+
+        /** Claims bytes if they fit beside all claims that had not ended earlier. Otherwise waits until one ends. */
+        synchronized boolean tryBegin(long bytes, long free, long endedEarlier, long deadlineNanos)
+                throws InterruptedException {
+            if (begun - endedEarlier + bytes <= free) {
+                begun += bytes;
+                return true;
+            }
+            while (ended == endedEarlier && deadlineNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+            }
+            return false;
+        }
+
+        synchronized void end(long bytes) {
+            ended += bytes;
+            notifyAll();
+        }
     }
 
-    /** The bytes of one write in progress. */
+    /** The bytes of one write. */
     private final class Claim implements AutoCloseable {
 
         private final Policy policy;
         private final Write write;
-        private final AtomicLong all;
+        private final Claims all;
+        private final long limit;
         private long claimed;
 
         Claim(Policy policy, Write write) {
+            Key source = write.options().movedFrom();
             this.policy = policy;
             this.write = write;
-            this.all = inProgress.computeIfAbsent(policy.prefix(), _ -> new AtomicLong());
+            this.all = claims.computeIfAbsent(policy.prefix(), _ -> new Claims());
+            this.limit = policy.quotaBytes()
+                    * (source != null && source.text().startsWith(policy.prefix()) ? QUOTAS_FOR_MOVES : 1);
         }
 
-        /** Reads the value that the write replaces only if the write does not fit beside it. */
-        void raiseTo(long length) {
+        /** Checks the length of the value so far, and claims it if the value is complete. */
+        void check(long length, boolean isComplete) {
+            long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
             long bytes = PrefixUsage.bytesOf(write.key(), length);
-            if (bytes <= claimed) {
-                return;
-            }
-            long ofOthers = all.addAndGet(bytes - claimed) - bytes;
-            claimed = bytes;
-            long used = used(policy);
-            if (used + ofOthers + bytes > policy.quotaBytes()) {
-                try (var found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE)) {
-                    Body present = found.get().map(Read.Value::body).orElse(null);
-                    require(policy, used, ofOthers, bytes - size(write.key(), present));
+            for (boolean isFirst = true; claimed == 0; isFirst = false) {
+                long ended = all.ended();
+                long used = used(policy);
+                long growth = isFirst && used + bytes <= limit ? bytes : bytes - replacedBytes();
+                require(policy, used, growth, limit);
+                if (!isComplete || growth <= 0) {
+                    return;
                 }
+                claim(growth, limit - used, ended, deadlineNanos);
+            }
+        }
+
+        private void claim(long bytes, long free, long ended, long deadlineNanos) {
+            try {
+                if (all.tryBegin(bytes, free, ended, deadlineNanos)) {
+                    claimed = bytes;
+                } else if (deadlineNanos - System.nanoTime() <= 0) {
+                    throw NodeCalls.overloaded().withDetail("other writes in progress may need the rest of the quota"
+                            + " of " + policy.prefix());
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
+            }
+        }
+
+        private long replacedBytes() {
+            try (var found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE)) {
+                return size(write.key(), found.get().map(Read.Value::body).orElse(null));
             }
         }
 
         @Override
         public void close() {
-            all.addAndGet(-claimed);
+            all.end(claimed);
         }
     }
 
-    private long used(Policy policy) {
+    long used(Policy policy) {
         return store.usage().prefixes().getOrDefault(policy.prefix(), PrefixUsage.NONE).bytes();
     }
 
-    private static long size(Key key, @Nullable Body value) {
+    static long size(Key key, @Nullable Body value) {
         return value == null ? 0 : PrefixUsage.bytesOf(key, Representation.of(value).length());
     }
 
-    private static void require(Policy policy, long used, long inProgress, long growth) {
-        if (growth > 0 && used + inProgress + growth > policy.quotaBytes()) {
+    private static void require(Policy policy, long used, long growth, long limit) {
+        if (growth > 0 && used + growth > limit) {
             throw new Problem(Kind.QUOTA_EXCEEDED, "the prefix " + policy.prefix() + " uses " + used + " of its "
-                    + policy.quotaBytes() + " bytes, and this write needs " + growth + " more"
-                    + (inProgress > 0 ? " while other writes need " + inProgress : "")
-                    + "; delete keys or raise the quota").with("prefix", policy.prefix()).with("used", used)
+                    + policy.quotaBytes() + " bytes, and this write needs " + growth + " more; delete keys or raise"
+                    + " the quota").with("prefix", policy.prefix()).with("used", used)
                     .with("limit", policy.quotaBytes());
         }
     }

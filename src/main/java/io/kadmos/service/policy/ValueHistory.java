@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -28,6 +30,7 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -41,7 +44,7 @@ import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
 
 /** Runs an {@link ArchivingWrite} on the thread of a request. Archived values are ordinary keys. Thread-safe. */
-record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
+record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, int maxKeyBytes) {
 
     private static final int MAX_ATTEMPTS = 16;
     /** Without colons, which file systems reject. */
@@ -69,7 +72,28 @@ record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         }
+        if (outcome.getFirst() instanceof Written) {
+            limit.enforce(Objects.requireNonNull(policy.history()));
+        }
         return outcome.getFirst();
+    }
+
+    /** The prefix of a key's copies. If the key leaves no space for their names, its hash replaces its end. */
+    String folder(Policy policy, Key key) {
+        String prefix = Objects.requireNonNull(policy.history()).prefix();
+        String whole = prefix + key.text().substring(policy.prefix().length());
+        String hash = "~" + key.id().hex() + "/";
+        int space = maxKeyBytes - NAME_BYTES - hash.length();
+        if (length(whole) + 1 + NAME_BYTES <= maxKeyBytes || length(prefix) > space) {
+            return whole + "/";
+        }
+        CharBuffer kept = CharBuffer.wrap(whole);
+        StandardCharsets.UTF_8.newEncoder().encode(kept, ByteBuffer.allocate(space), true); // stops before a character
+        return whole.substring(0, kept.position()) + hash;
+    }
+
+    private static int length(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     /** An expiry would remove a value without a copy. The holder of a lock may still renew it. */
@@ -102,13 +126,14 @@ record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
         private Reserved<Optional<Read.Value>> found = new Reserved<>(Optional.empty(), () -> {});
 
         Steps(Policy policy, Write write) {
-            this.folder = policy.historyOf(write.key()).orElseThrow();
+            this.folder = folder(policy, write.key());
             this.keep = Objects.requireNonNull(policy.history()).keep();
             this.write = write;
         }
 
+        /** Fails only if the history prefix itself leaves no space for a hash. */
         void requireShortKey() {
-            int excess = folder.getBytes(StandardCharsets.UTF_8).length + NAME_BYTES - maxKeyBytes;
+            int excess = length(folder) + NAME_BYTES - maxKeyBytes;
             if (excess > 0) {
                 throw new Problem(Kind.BAD_KEY, "this prefix keeps a history, whose keys are longer, so a key must be"
                         + " at most " + (write.key().length() - excess) + " bytes long");
@@ -128,16 +153,23 @@ record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
             done.accept(outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? copy(value, null) : outcome);
         }
 
-        /** Copies the bytes of a large value, because its chunks have one owner (protocol.md L5). */
+        /**
+         * Copies the bytes of a large value, because its chunks have one owner (protocol.md L5). The copy announces no
+         * length, so that a size limit that was lowered later does not refuse it. A value that has lost a chunk counts
+         * as saved, or it could never be replaced.
+         */
         private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
             Representation of = Representation.of(value.body());
             String type = Marks.ofCopy(of.storedType());
             try (InputStream bytes = large.open(write.requester(), value.body())) {
                 return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), "PUT",
-                        new WriteOptions(Conditions.NONE, Optional.empty(), timeToLive), Manifest.isIn(value.body())
-                                ? new Write.Upload(new Content(type, of.contentEncoding(), of.length(), bytes))
+                        WriteOptions.NONE.withTimeToLive(timeToLive), Manifest.isIn(value.body())
+                                ? new Write.Upload(new Content(type, of.contentEncoding(), -1, bytes))
                                 : new Write.Put(new Body(type, of.contentEncoding(), value.body().value()))));
             } catch (Problem problem) { // the client's key is unchanged, whatever became of the copy
+                if (LargeValues.isMissingChunk(problem)) {
+                    return WriteOnce.unchanged(value);
+                }
                 throw problem.kind() == Kind.OUTCOME_UNKNOWN
                         ? Outcomes.notApplied(NotApplied.Reason.NO_QUORUM)
                         : problem;

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.NotApplied;
@@ -25,7 +26,9 @@ import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.Write;
+import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
+import io.kadmos.service.value.Update;
 
 /**
  * Stores a value only if its key is absent, which the replicas enforce. The same bytes succeed again without a write,
@@ -79,17 +82,31 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
                 return new PreconditionFailed(Optional.of(value.version()));
             }
             int stored = Representation.of(value.body()).length();
-            if (length < 0 || length == stored) {
+            if ((length < 0 || length == stored) && !LockMark.isOn(value.body())) {
                 MessageDigest present = OperationIds.sha256();
                 large.read(write.requester(), value.body(), 0, stored, present::update);
                 if (MessageDigest.isEqual(present.digest(), sent.getMessageDigest().digest())) {
-                    return new Written(
-                            new Applied(value.version(), false, value.expiresAt(), OptionalLong.empty(), null), 0, 0);
+                    return keep(write, value);
                 }
             }
             throw violation(policy, "this key already has other content; use another key")
                     .with("etag", value.version().text());
         }
+    }
+
+    /** A value that has the right bytes is written again only to remove the expiry that a cache gave it. */
+    private WriteOutcome keep(Write write, Read.Value value) throws IOException {
+        if (!Marks.hasCacheExpiry(Representation.of(value.body()).storedType())) {
+            return unchanged(value);
+        }
+        WriteOutcome outcome = store.write(write.with(Conditions.NONE.andUnchanged(Optional.of(value.version())))
+                .with(new Write.Apply(new FormerCacheUpdate(new Update.Touch(), null), false)));
+        return outcome instanceof PreconditionFailed ? new NotApplied(NotApplied.Reason.OVERLOADED) : outcome;
+    }
+
+    /** The success of a write that no replica had to store. */
+    static Written unchanged(Read.Value value) {
+        return new Written(new Applied(value.version(), false, value.expiresAt(), OptionalLong.empty(), null), 0, 0);
     }
 
     static Problem violation(Policy policy, String consequence) {

@@ -5,7 +5,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -47,7 +46,6 @@ import io.kadmos.service.limits.WriteWindow;
 public final class KeyOperations {
 
     private static final NotApplied NO_MEMORY = new NotApplied(NotApplied.Reason.NO_MEMORY);
-    private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
     private final Node node;
     private final NodeCalls calls;
@@ -68,7 +66,7 @@ public final class KeyOperations {
     public WriteOutcome write(Write write) throws IOException {
         return switch (write.change()) {
             case Write.Put(var body) when body.value().length() > Admission.SMALL_BYTES ->
-                window.run(body.value().length(), () -> begin(write, NOW).await());
+                window.run(body.value().length(), () -> begin(write).await());
             case Write.Upload(var content) -> upload(write, content);
             case Write.Put _, Write.Apply _, Write.Delete _ -> writeSmall(write);
         };
@@ -76,7 +74,7 @@ public final class KeyOperations {
 
     private WriteOutcome writeSmall(Write write) {
         long startNanos = System.nanoTime();
-        WriteOutcome outcome = begin(write, NOW).await();
+        WriteOutcome outcome = begin(write).await();
         large.memory().smallWriteEnded(startNanos);
         return outcome;
     }
@@ -87,7 +85,7 @@ public final class KeyOperations {
             return null;
         }
         Write probe = write.change() instanceof Write.Apply ? write : write.with(new Write.Delete());
-        WriteOutcome outcome = begin(probe.with(Conditions.NEVER), NOW).await();
+        WriteOutcome outcome = begin(probe.with(Conditions.NEVER)).await();
         return outcome instanceof PreconditionFailed ? null : outcome;
     }
 
@@ -95,8 +93,9 @@ public final class KeyOperations {
         return calls.await(node.usage());
     }
 
-    /** Starts a write of one record when {@code turn} completes. */
-    public PendingOperation<WriteOutcome> begin(Write write, CompletableFuture<?> turn) {
+    /** Starts a write of one record. @throws Problem if its client has lost the permission */
+    public PendingOperation<WriteOutcome> begin(Write write) {
+        write.requester().permission().run();
         Duration timeToLive = write.options().timeToLive();
         Mutation mutation = new Mutation(operationIds.of(write), write.options().conditions(), switch (write.change()) {
             case Write.Put(var body) -> new Effect.Put(body, timeToLive);
@@ -105,7 +104,7 @@ public final class KeyOperations {
             case Write.Upload _ -> throw new IllegalArgumentException("an upload needs a thread");
         });
         Timed timed = new Timed(write.requester());
-        CompletableFuture<WriteOutcome> result = timed.admitted(turn, call -> node.write(write.key(), mutation, call));
+        CompletableFuture<WriteOutcome> result = timed.admitted(call -> node.write(write.key(), mutation, call));
         return new PendingOperation<>(result, () -> timed.awaitWrite(result, mutation), () -> {});
     }
 
@@ -128,35 +127,34 @@ public final class KeyOperations {
     /** Reads a key. @throws Problem if that fails */
     public Reserved<Optional<Read.Value>> read(Requester requester, Key key, Consistency consistency) {
         Timed timed = new Timed(requester);
-        return timed.awaitRead(timed.admitted(NOW, call -> hold(node.get(key, consistency, call), admission.single())));
+        return timed.awaitRead(timed.admitted(call -> hold(node.get(key, consistency, call), admission.single())));
     }
 
     /** Reads a cache entry for a client, which delays its eviction. @throws Problem if that fails */
     public Reserved<Optional<Read.Value>> readFromCache(Requester requester, Key key, Consistency consistency,
             MemoryBudget budget) {
         Timed timed = new Timed(requester);
-        return timed.awaitRead(timed.admitted(NOW, call -> hold(node.getFromCache(key, consistency, call), budget)));
+        return timed.awaitRead(timed.admitted(call -> hold(node.getFromCache(key, consistency, call), budget)));
     }
 
     /**
-     * Starts a read when {@code turn} completes. The value is buffered until the earlier results have been sent. If
+     * Starts a read. The value is buffered until the earlier results have been sent. If
      * that would leave too little memory for other requests, the key is read again when {@code next} completes.
      *
      * @param ofCache the budget if the key is in a cache
      */
     public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key,
             @Nullable MemoryBudget ofCache,
-            CompletableFuture<?> turn,
             CompletableFuture<?> next) {
         Timed timed = new Timed(requester);
         Function<Call, CompletableFuture<ReadOutcome>> get = call -> ofCache != null
                 ? node.getFromCache(key, Consistency.LINEARIZABLE, call)
                 : node.get(key, Consistency.LINEARIZABLE, call);
         CompletableFuture<Reserved<ReadOutcome>> result = timed
-                .admitted(turn, call -> hold(get.apply(call), admission.spare()))
+                .admitted(call -> hold(get.apply(call), admission.spare()))
                 .thenCompose(first -> first.get().equals(NO_MEMORY)
-                        ? timed.admitted(next,
-                                call -> hold(get.apply(call), ofCache == null ? admission.single() : ofCache))
+                        ? next.thenCompose(_ -> timed.admitted(
+                                call -> hold(get.apply(call), ofCache == null ? admission.single() : ofCache)))
                         : CompletableFuture.completedFuture(first));
         return new PendingOperation<>(result, () -> timed.awaitRead(result).get(), () -> abandon(result));
     }
@@ -180,7 +178,7 @@ public final class KeyOperations {
     /** Lists one page. @throws Problem if that fails */
     public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit) {
         Timed timed = new Timed(requester);
-        Reserved<RangeOutcome> listed = timed.await(timed.admitted(NOW,
+        Reserved<RangeOutcome> listed = timed.await(timed.admitted(
                 call -> node.list(ranges, limit, call).thenApply(outcome -> hold(outcome, NO_MEMORY, admission.single(),
                         outcome instanceof RangePage page ? page.footprintBytes() : 0))));
         calls.ended(requester, "list", listed.get() instanceof RangePage ? "listed" : "not-applied", timed.nanos);
@@ -219,13 +217,7 @@ public final class KeyOperations {
             return operation.apply(calls.of(requester)).whenComplete((_, _) -> nanos = System.nanoTime() - startNanos);
         }
 
-        <T> CompletableFuture<T> admitted(CompletableFuture<?> turn, Function<Call, CompletableFuture<T>> operation) {
-            return turn.state() == Future.State.SUCCESS
-                    ? admitted(operation)
-                    : turn.thenCompose(_ -> admitted(operation));
-        }
-
-        private <T> CompletableFuture<T> admitted(Function<Call, CompletableFuture<T>> operation) {
+        <T> CompletableFuture<T> admitted(Function<Call, CompletableFuture<T>> operation) {
             admission.enter();
             long startNanos = System.nanoTime();
             return operation.apply(calls.of(requester)).whenComplete((_, _) -> {

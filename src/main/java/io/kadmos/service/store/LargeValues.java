@@ -48,6 +48,8 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
 
     /** Shorter than the 30 s after which a connection without progress is closed, so that the client gets the cause. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(25);
+    private static final String MISSING_CHUNK = "a part of this large value is missing; if the error persists, the"
+            + " part was lost in a recovery, and the value must be written again";
     private static final Logger LOG = LoggerFactory.getLogger(LargeValues.class);
 
     /**
@@ -75,6 +77,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
                     awaitStored(window.remove(), requester, call);
                 }
             }
+            requester.permission().run();
             Commit last = commit.get();
             long startNanos = System.nanoTime();
             WriteOutcome outcome = calls.await(upload.commit(last, call), STEP_TIMEOUT.plus(NodeCalls.DELIVERY_TIME),
@@ -111,6 +114,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
     private void awaitStored(CompletableFuture<Optional<NotApplied>> step, Requester requester, Call call) {
         Optional<NotApplied> failure = calls.await(step, call);
         requester.progress().run();
+        requester.permission().run();
         if (failure.isPresent()) {
             throw Outcomes.notApplied(failure.get().reason());
         }
@@ -181,6 +185,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
             }
             ChunkOutcome.Found chunk = found(calls.await(window.remove(), call));
             requester.progress().run();
+            requester.permission().run();
             int from = position % chunkBytes;
             current = ByteBuffer.wrap(chunk.bytes().array(), from, Math.min(chunk.length() - from, end - position));
             position += current.remaining();
@@ -211,15 +216,18 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
         }
     }
 
+    /** Whether a download failed because a majority of a chunk's replicas confirmed that the chunk is absent. */
+    public static boolean isMissingChunk(Problem problem) {
+        return MISSING_CHUNK.equals(problem.getMessage());
+    }
+
     private static ChunkOutcome.Found found(ChunkOutcome outcome) {
         return switch (outcome) {
             case ChunkOutcome.Found found -> found;
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
             case ChunkOutcome.Missing() -> {
                 LOG.warn("a download failed because a chunk of the large value is missing");
-                throw new Problem(Kind.NOT_APPLIED, "a part of this large value is missing; if the error persists, the"
-                        + " part was lost in a recovery, and the value must be written again")
-                        .withHeader("Retry-After", "1");
+                throw new Problem(Kind.NOT_APPLIED, MISSING_CHUNK).withHeader("Retry-After", "1");
             }
         };
     }

@@ -1,5 +1,7 @@
 package io.kadmos.service.value;
 
+import java.util.function.UnaryOperator;
+
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Marks;
@@ -10,6 +12,14 @@ public record Representation(String storedType, String contentEncoding, int leng
     /** The content type that clients see. */
     public String contentType() {
         return Marks.visible(storedType);
+    }
+
+    /** A record with another stored content type. */
+    public static Body retyped(Body body, UnaryOperator<String> change) {
+        return Manifest.of(body)
+                .map(large -> new Manifest(large.upload(), large.length(), large.chunkBytes(),
+                        change.apply(large.contentType()), large.contentEncoding()).body())
+                .orElseGet(() -> new Body(change.apply(body.contentType()), body.contentEncoding(), body.value()));
     }
 
     /** Describes the value of a record. */

@@ -1,0 +1,168 @@
+package io.kadmos.service.policy;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.Write;
+
+/**
+ * Shrinks a history once, to 90% of its size. Deleting the oldest copy of the largest key again and again would cut all
+ * large keys down to one level, so the trim computes that level from one listing. Each key's newest copy stays, and so
+ * does any key that is not named like a copy. Several nodes may trim at once. Not thread-safe; blocks.
+ */
+final class HistoryTrim {
+
+    private static final double TARGET = 0.9;
+    private static final int PAGE = 1_000;
+    private static final int CONCURRENT_DELETES = 64;
+    /** Bounds the memory. If so many keys do not free enough, the next trim takes the next ones. */
+    private static final int MAX_KEYS = 10_000;
+    /** The copies of one key are cut at one of this many points. */
+    private static final int CUTS = 1_024;
+    private static final Pattern COPY = Pattern.compile("(.*/)[0-9]{8}T[0-9]{6}\\.[0-9]{3}Z-[0-9a-f]{32}");
+
+    private final KeyOperations store;
+    private final Policy.History history;
+    private final PriorityQueue<Copies> largest = new PriorityQueue<>(Comparator.comparingLong(Copies::bytes));
+    private long totalBytes;
+    private long deletableBytes;
+
+    /** The copies of one key. */
+    private record Copies(String folder, long bytes, long newestBytes) {
+
+        long freedAt(long level) {
+            return Math.max(0, bytes - Math.max(level, newestBytes));
+        }
+    }
+
+    HistoryTrim(KeyOperations store, Policy.History history) {
+        this.store = store;
+        this.history = history;
+    }
+
+    /** Returns the bytes that no trim can delete. @throws Problem if a listing or a delete fails */
+    long run() {
+        measure();
+        long excess = totalBytes > history.maxBytes() ? totalBytes - (long) (TARGET * (double) history.maxBytes()) : 0;
+        long level = level(excess);
+        for (Copies each : largest.stream().sorted(Comparator.comparingLong(Copies::bytes).reversed()).toList()) {
+            if (excess > 0 && each.freedAt(level) > 0) {
+                excess -= shrink(each, Math.max(level, each.bytes - excess));
+            }
+        }
+        return totalBytes - deletableBytes;
+    }
+
+    /** Keys arrive in order, so the copies of a key are complete when the listing has left their folder. */
+    private void measure() {
+        Deque<Copies> open = new ArrayDeque<>();
+        list(KeyRange.of(history.prefix(), "")).forEachOrdered(entry -> {
+            totalBytes += size(entry);
+            while (!open.isEmpty() && !entry.name().startsWith(open.peek().folder)) {
+                add(open.pop());
+            }
+            Matcher copy = COPY.matcher(entry.name());
+            if (copy.matches()) {
+                long earlier = !open.isEmpty() && open.peek().folder.equals(copy.group(1)) ? open.pop().bytes : 0;
+                open.push(new Copies(copy.group(1), earlier + size(entry), size(entry)));
+            }
+        });
+        open.forEach(this::add);
+    }
+
+    private void add(Copies copies) {
+        deletableBytes += copies.freedAt(0);
+        if (copies.freedAt(0) > 0 && largest.add(copies) && largest.size() > MAX_KEYS) {
+            largest.remove();
+        }
+    }
+
+    /** The greatest size per key that frees the excess, or 0. */
+    private long level(long excess) {
+        long low = 0;
+        for (long high = totalBytes; low < high;) {
+            long middle = high - (high - low) / 2;
+            if (largest.stream().mapToLong(each -> each.freedAt(middle)).sum() >= excess) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    /**
+     * Deletes the oldest copies of a key until at most {@code kept} bytes remain, and returns by how much the key has
+     * shrunk since it was measured. It measures the key again, because another node may have shrunk it already.
+     */
+    private long shrink(Copies measured, long kept) {
+        NavigableMap<Long, String> cuts = new TreeMap<>(); // by the bytes of all older copies
+        long bytes = 0;
+        Map.Entry<Long, String> newest = Map.entry(0L, "");
+        for (Iterator<Found> copies = copiesIn(measured.folder).iterator(); copies.hasNext();) {
+            Found copy = copies.next();
+            newest = Map.entry(bytes, copy.name());
+            if (cuts.isEmpty() || bytes - cuts.lastKey() >= Math.max(measured.bytes, bytes) / CUTS) {
+                cuts.put(bytes, copy.name());
+            }
+            bytes += size(copy);
+        }
+        Map.Entry<Long, String> cut = Objects.requireNonNullElse(cuts.ceilingEntry(bytes - kept), newest);
+        copiesIn(measured.folder).takeWhile(copy -> copy.name().compareTo(cut.getValue()) < 0)
+                .gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, this::delete)).forEach(outcome -> {
+                    if (outcome instanceof NotApplied(var reason)) {
+                        throw Outcomes.notApplied(reason);
+                    }
+                });
+        return cut.getKey() + Math.max(0, measured.bytes - bytes);
+    }
+
+    private WriteOutcome delete(Found copy) {
+        return store.begin(new Write(Requester.NODE, copy.key(), "DELETE", WriteOptions.NONE, new Write.Delete()))
+                .await();
+    }
+
+    private Stream<Found> copiesIn(String folder) {
+        return list(KeyRange.of(folder, "/")).filter(entry -> COPY.matcher(entry.name()).matches());
+    }
+
+    private Stream<Found> list(KeyRange range) {
+        return Stream.iterate(page(range), Objects::nonNull,
+                page -> page.next() == null ? null : page(range.after(page.next())))
+                .flatMap(page -> page.entries().stream()).filter(Found.class::isInstance).map(Found.class::cast);
+    }
+
+    private RangePage page(KeyRange range) {
+        try (Reserved<RangePage> page = store.list(Requester.NODE, new KeyRanges(List.of(range)), PAGE)) {
+            return page.get();
+        }
+    }
+
+    private static long size(Found entry) {
+        return PrefixUsage.bytesOf(entry.key(), entry.bytes());
+    }
+}
