@@ -1,13 +1,17 @@
 package io.kadmos.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.policy.Policies;
+import io.kadmos.service.policy.PolicyEnforcer;
 
 /** Tests COPY and MOVE, and the folders under /dav/. */
 final class WebDavIT {
@@ -33,9 +41,12 @@ final class WebDavIT {
                 + TokenFile.token("all", "", "read, write, delete, admin")
                 + TokenFile.token("team", "teams/one/", "read, write"));
         Path policies = Files.writeString(directory.resolve("policies.yaml"),
-                "policies: [{prefix: once/, write-once: true}, {prefix: to/once/, write-once: true}]");
+                "policies: [{prefix: once/, write-once: true}, {prefix: to/once/, write-once: true},"
+                        + " {prefix: quota/, quota: 10KB}, {prefix: three/, quota: 3MB}]");
         node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
                 "--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.bean(ClusterService.class).usage().prefixes().containsKey("quota/"));
     }
 
     @ParameterizedTest
@@ -60,13 +71,67 @@ final class WebDavIT {
     @ParameterizedTest
     @CsvSource({"/kv/, '', ''", "/dav/, /x, /y"})
     void crossingMovesNeverLoseBothValues(String route, String inA, String inB) {
+        int successes = 0;
         for (int round = 0; round < 25; round++) {
             String folder = "cross" + inA.length() + "/" + round + "/";
-            put(folder + "a" + inA, folder + "b" + inB);
+            node.put("/kv/" + folder + "a" + inA, "a", ALL);
+            node.put("/kv/" + folder + "b" + inB, "b", ALL);
             List<Integer> statuses = Stream.of("ab", "ba").gather(Gatherers.mapConcurrent(2, names -> status("MOVE",
                     route + folder + names.charAt(0), "Destination: " + route + folder + names.charAt(1)))).toList();
-            assertThat(files(folder)).as("after %s", statuses).isNotEmpty();
+            assertThat(statuses).isSubsetOf(201, 204, 207, 404, 409, 412);
+            long moves = statuses.stream().filter(status -> status == 201 || status == 204).count();
+            successes += moves > 0 ? 1 : 0;
+            assertThat(files(folder).stream().map(key -> node.get("/kv/" + key, ALL).body()))
+                    .as("after %s", statuses).isNotEmpty().isSubsetOf("a", "b");
         }
+        assertThat(successes).as("rounds in which a move succeeded").isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"back", "subfolder", "restore"})
+    void noFileOfAnIncompleteMoveIsLost(String remedy) {
+        String from = remedy + "/";
+        String to = "quota/" + remedy + "/";
+        status("MKCOL", "/dav/quota/");
+        IntStream.range(0, 40).forEach(i -> node.put("/kv/" + from + "s/" + i, "a".repeat(300), ALL));
+        assertThat(status("MOVE", "/dav/" + from, "Destination: /dav/" + to)).isEqualTo(207);
+        assertThat(files(to)).hasSizeBetween(15, 25);
+        put(remedy + "-other/a");
+        assertThat(status("MOVE", "/dav/" + remedy + "-other/", "Destination: /dav/" + to)).isEqualTo(409);
+        assertThat(status("COPY", "/dav/" + to, "Destination: /dav/" + from)).isEqualTo(409);
+
+        PolicyEnforcer enforcer = node.bean(PolicyEnforcer.class);
+        Policies policies = enforcer.policies();
+        enforcer.replace(Policies.NONE, 0);
+        if (remedy.equals("restore")) {
+            String backup = node.get("/cluster/export?prefix=" + to, ALL).body();
+            assertThat(node.send("POST", "/cluster/import", backup, ALL).statusCode()).isEqualTo(200);
+            node.send("POST", "/cluster/import", backup.lines().filter(line -> !line.contains("/s/"))
+                    .map(line -> line.startsWith("{\"keys\"") ? "{\"keys\":1}" : line)
+                    .collect(Collectors.joining("\n")), ALL);
+        }
+        assertThat(switch (remedy) {
+            case "back" -> status("MOVE", "/dav/" + to, "Destination: /dav/" + from);
+            case "subfolder" -> status("MOVE", "/dav/" + from + "s/", "Destination: /dav/" + to + "s/");
+            default -> status("MOVE", "/dav/" + from, "Destination: /dav/" + to);
+        }).isEqualTo(204);
+        assertThat(files(remedy.equals("back") ? from : to)).hasSize(40);
+        status("DELETE", "/dav/quota/");
+        enforcer.replace(policies, 0);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.bean(ClusterService.class).usage().prefixes().containsKey("quota/"));
+    }
+
+    @Test
+    void aFolderIsRenamedInANearlyFullQuotaAndOtherwiseGetsAnErrorIfNothingMoves() {
+        node.put("/kv/three/a/file", "a".repeat(2_000_000), ALL);
+        assertThat(status("MOVE", "/dav/three/a", "Destination: /dav/three/renamed", "Overwrite: F")).isEqualTo(201);
+        assertThat(files("three/")).containsExactly("three/renamed/file");
+        node.put("/kv/outside/s/file", "a".repeat(2_000_000), ALL);
+        status("MKCOL", "/dav/outside/t");
+        assertThat(status("MOVE", "/dav/outside", "Destination: /dav/three/b", "Overwrite: F")).isEqualTo(507);
+        assertThat(status("PROPFIND", "/dav/three/b", "Depth: 0")).isEqualTo(404);
+        assertThat(status("PROPFIND", "/dav/outside/t", "Depth: 0")).isEqualTo(207);
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
@@ -97,6 +98,7 @@ final class DavWrites {
             throw exists;
         }
         requireParent(exchange, name);
+        RequestAudit.name(exchange.request(), asFolder(name));
         try {
             exchange.written(folders.create(requester, asFolder(name)), HttpServletResponse.SC_CREATED);
         } catch (Problem problem) {
@@ -113,7 +115,7 @@ final class DavWrites {
         } else {
             Key folder = folder(requester, name).orElseThrow(Folders::notFound);
             var _ = includesMembers(exchange.request());
-            onFolder(exchange, HttpServletResponse.SC_NO_CONTENT, detached -> folders.delete(detached, folder));
+            onFolder(exchange, folder, HttpServletResponse.SC_NO_CONTENT, detached -> folders.delete(detached, folder));
         }
     }
 
@@ -146,13 +148,9 @@ final class DavWrites {
         Optional<Found> replaced = oldFile.filter(_ -> oldFolder.isEmpty());
         replaced.ifPresent(file -> requester.principal().require(Action.DELETE, file.key()));
         replaced.ifPresent(file -> folders.policies().requireReplaceable(file.key()));
-        onFolder(exchange, isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_NO_CONTENT, detached -> {
-            List<Failure> failures = folders.transfer(detached, transfer, withMembers);
-            if (failures.isEmpty() && replaced.isPresent()) {
-                folders.deleteIfUnchanged(detached, replaced.get());
-            }
-            return failures;
-        });
+        onFolder(exchange, transfer.source(),
+                isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_NO_CONTENT,
+                detached -> folders.transfer(detached, transfer, withMembers, replaced));
     }
 
     /** A file replaces only an empty folder, because its sender has probably meant to put it into the folder. */
@@ -162,11 +160,18 @@ final class DavWrites {
             throw new Problem(Kind.FOLDER_CONFLICT, "the destination is a folder with keys; add the name of the file"
                     + " to Destination, or delete the folder first");
         }
+        Optional<Found> marker = replacedFolder.flatMap(folder -> folders.find(exchange.requester(), folder));
+        marker.ifPresent(each -> folders.policies().requireReplaceable(each.key()));
         WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
         exchange.stored(folders.copies().transfer(exchange.requester(), transfer, options));
         if (replacedFolder.isPresent()) {
-            folders.values().delete(exchange.requester(), replacedFolder.get(), WriteOptions.NONE);
             exchange.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
+        }
+        try {
+            var _ = marker.isPresent() && folders.deleteIfUnchanged(exchange.requester(), marker.get());
+        } catch (Problem problem) {
+            throw problem.withDetail("the file was stored, but the folder with its name may remain: "
+                    + problem.getMessage()).with("outcome", "unknown");
         }
     }
 
@@ -194,28 +199,29 @@ final class DavWrites {
 
     private interface FolderWork {
 
-        List<Failure> run(Requester detached) throws IOException;
+        FolderService.Result run(Requester detached) throws IOException;
     }
 
-    private void onFolder(Exchange exchange, int status, FolderWork work) throws IOException {
+    private void onFolder(Exchange exchange, Key folder, int status, FolderWork work) throws IOException {
+        RequestAudit.name(exchange.request(), folder);
         if (!running.tryAcquire()) {
             throw new Problem(Kind.NOT_APPLIED, "this node is already working on " + MAX_FOLDER_REQUESTS + " folders")
                     .withHeader("Retry-After", "1").with("retryable", true);
         }
-        List<Failure> failures;
+        FolderService.Result result;
         try {
             ServedConnection.markStream(exchange.request(), true);
             ServedConnection.markWaiting(exchange.request());
-            failures = work.run(exchange.requester().detached(null));
-        } catch (Problem problem) {
-            throw problem.kind() == Kind.FORBIDDEN ? problem : problem.with("outcome", "unknown");
+            RequestAudit.started(exchange.request());
+            result = work.run(exchange.requester().detached(null));
         } finally {
             running.release();
             ServedConnection.markStream(exchange.request(), false);
         }
+        List<Failure> failures = result.failures();
         if (failures.isEmpty()) {
             exchange.response().setStatus(status);
-        } else if (Clients.isRclone(exchange.request())) { // it takes 207 for a success
+        } else if (!result.hasChangedFiles() || Clients.isRclone(exchange.request())) { // clients take 207 for a success
             Failure first = failures.getFirst();
             throw first.problem().withDetail(failures.size() + " keys failed, such as " + first.key().text() + ": "
                     + first.problem().getMessage()).with("outcome", "unknown");
