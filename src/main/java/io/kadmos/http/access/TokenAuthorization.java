@@ -97,7 +97,8 @@ public final class TokenAuthorization {
         }
     }
 
-    private static void requireAdmin(Principal principal, boolean isExport) {
+    /** Checks the permission for a path that is not of a front end. @throws Problem if it is missing */
+    public static void requireAdmin(Principal principal, boolean isExport) {
         if (!principal.has(Permission.ADMIN) && !(isExport && principal.has(Permission.BACKUP))) {
             throw Principal.forbidden(isExport
                     ? "an export requires a token with the backup or admin permission"

@@ -21,6 +21,7 @@ import org.springframework.web.bind.annotation.RestController;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.http.access.RequestAudit;
+import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Parameters;
 import io.kadmos.http.common.Query;
@@ -29,6 +30,7 @@ import io.kadmos.http.common.Spools;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Requester;
 import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Header;
@@ -43,8 +45,10 @@ final class BackupController {
     private final Backups backups;
     private final RandomGenerator random;
     private final Spools spools;
+    private final TokenAuthorization authorization;
 
-    BackupController(Backups backups, RandomGenerator random, Spools spools) {
+    BackupController(Backups backups, RandomGenerator random, Spools spools, TokenAuthorization authorization) {
+        this.authorization = authorization;
         this.spools = spools;
         this.backups = backups;
         this.random = random;
@@ -67,7 +71,8 @@ final class BackupController {
         boolean succeeded = false;
         try {
             succeeded = spools.send(request, response,
-                    out -> backups.exportTo(prefix, includesCaches, header -> open(header, request, response, out))
+                    out -> backups.exportTo(client(request, true), prefix, includesCaches,
+                            header -> open(header, request, response, out))
                             || mayBePartial);
         } catch (Problem problem) {
             if (!response.isCommitted()) {
@@ -86,6 +91,7 @@ final class BackupController {
     /** Closing the returned stream ends the backup, but not the response, which may still have to fail. */
     private static OutputStream open(Header header, HttpServletRequest request, HttpServletResponse response,
             OutputStream body) throws IOException {
+        RequestAudit.started(request);
         ServedConnection.markStream(request, true);
         boolean compressed = Compression.isAsked(request);
         String time = header.startedAt().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
@@ -103,6 +109,7 @@ final class BackupController {
 
     /** Reads the gzip header within the normal body time limit, then exempts the rest of the body from it. */
     private static InputStream open(HttpServletRequest request) throws IOException {
+        RequestAudit.started(request);
         InputStream plain = Compression.plain(request);
         ServedConnection.markStream(request, true);
         return plain;
@@ -122,9 +129,10 @@ final class BackupController {
                 conditions(new Query(request.getQueryString())));
         RequestAudit.add(request, Map.of("outcome", "unknown")); // a failed import keeps the keys that it has written
         try {
-            Tally tally = backups.importFrom(() -> open(request), rules);
-            RequestAudit.add(request, Map.of("outcome", "applied", "imported", tally.imported(), "skipped",
-                    tally.skipped(), "failed", tally.failed()));
+            Tally tally = backups.importFrom(client(request, false), () -> open(request), rules,
+                    counts -> RequestAudit.add(request, Map.of("imported", counts.imported(), "skipped",
+                            counts.skipped(), "failed", counts.failed())));
+            RequestAudit.add(request, Map.of("outcome", "applied"));
             Optional<End> partial = tally.partial();
             return new Summary(tally.imported(), tally.skipped(), tally.failed(),
                     partial.map(End::missing).orElse(null),
@@ -132,6 +140,11 @@ final class BackupController {
         } finally {
             ServedConnection.markStream(request, false);
         }
+    }
+
+    private Requester client(HttpServletRequest request, boolean isExport) {
+        return new Requester(authorization.principal(request))
+                .whilePermitted(principal -> TokenAuthorization.requireAdmin(principal, isExport));
     }
 
     private static Conditions conditions(Query query) {

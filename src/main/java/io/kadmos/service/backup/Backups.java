@@ -6,7 +6,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +53,8 @@ public final class Backups {
     private final BackupFormat format;
     private final RetryPolicy retries = new RetryPolicy(RETRY_TIMEOUT);
     private final int values;
-    private final Semaphore exports = new Semaphore(1);
-    private final Semaphore imports = new Semaphore(1);
+    private final AtomicReference<@Nullable Requester> exporting = new AtomicReference<>();
+    private final AtomicReference<@Nullable Requester> importing = new AtomicReference<>();
 
     /** Backs up through these operations; {@code values} is the most values in memory at once. */
     public Backups(ClusterService cluster, KeyOperations operations, LargeValues largeValues, BackupFormat format,
@@ -82,14 +83,15 @@ public final class Backups {
      * @return whether the backup has every key; if not, its last line says what is missing
      * @throws Problem if the export failed before its last line
      */
-    public boolean exportTo(String prefix, boolean includesCaches, Opening opening) throws IOException {
-        enter(exports, "export");
+    public boolean exportTo(Requester client, String prefix, boolean includesCaches, Opening opening)
+            throws IOException {
+        enter(exporting, client, "export");
         try {
             NodeStatus status = cluster.status();
             Header header = new Header(status.clusterName(), clusterId(status).toString(), Instant.now());
             LOG.debug("export started");
             OutputStream out = opening.open(header);
-            Export export = new Export(source(prefix, includesCaches), format, values, out);
+            Export export = new Export(source(client, prefix, includesCaches), format, values, out);
             long keys = export.write(header, status.slots().total());
             out.close();
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
@@ -105,7 +107,7 @@ public final class Backups {
             LOG.warn("export failed: {}", problem.getMessage());
             throw problem;
         } finally {
-            exports.release();
+            exporting.compareAndSet(client, null);
         }
     }
 
@@ -117,16 +119,27 @@ public final class Backups {
         InputStream open() throws IOException;
     }
 
-    /** Reads a backup and writes its keys. @throws Problem if not all of them were written */
-    public Import.Tally importFrom(Intake intake, Import.Rules rules) throws IOException {
-        enter(imports, "import");
-        Import running = new Import(rules, operations::writeUnlimited,
-                (key, length, value, commit) -> largeValues.write(Requester.NODE, key, length, value, commit),
-                retries, values, cluster::time);
+    /**
+     * Reads a backup and writes its keys.
+     *
+     * @param ended receives the counts, also after a failure
+     * @throws Problem if not all keys were written
+     */
+    public Import.Tally importFrom(Requester client, Intake intake, Import.Rules rules, Consumer<Import.Tally> ended)
+            throws IOException {
+        enter(importing, client, "import");
+        Import running = new Import(rules, (key, mutation) -> {
+            client.permission().run();
+            return operations.writeUnlimited(key, mutation);
+        }, (key, length, value, commit) -> largeValues.write(client, key, length, value, commit), retries, values,
+                cluster::time);
         try {
             Id own = clusterId(cluster.status());
             LOG.debug("import started");
-            running.read(new BackupReader(intake.open(), format), header -> raiseFences(header, own));
+            running.read(new BackupReader(intake.open(), format), header -> {
+                client.permission().run();
+                raiseFences(header, own);
+            });
             return complete(running.tally());
         } catch (Problem problem) {
             Import.Tally tally = running.tally();
@@ -139,7 +152,8 @@ public final class Backups {
             throw problem.with("imported", tally.imported()).with("skipped", tally.skipped())
                     .with("failed", tally.failed());
         } finally {
-            imports.release();
+            importing.compareAndSet(client, null);
+            ended.accept(running.tally());
         }
     }
 
@@ -161,11 +175,12 @@ public final class Backups {
         return tally;
     }
 
-    private Export.Source source(String prefix, boolean includesCaches) {
+    private Export.Source source(Requester client, String prefix, boolean includesCaches) {
         return new Export.Source() {
 
             @Override
             public KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException {
+                client.permission().run();
                 return retries.retry(() -> switch (cluster.list(slot, after)) {
                     case KeyPage page -> new KeyPage(
                             page.keys().stream().filter(key -> key.text().startsWith(prefix)).toList(), page.corrupt(),
@@ -186,12 +201,13 @@ public final class Backups {
 
             @Override
             public boolean includes(Key key, Value value) {
+                client.permission().run(); // after the read, and before the value is sent
                 return includesCaches || !policies.isEvictable(key, value);
             }
 
             @Override
             public void download(Manifest manifest, ValueSink sink) throws IOException {
-                largeValues.read(Requester.NODE, manifest.body(), 0, manifest.length(), sink);
+                largeValues.read(client, manifest.body(), 0, manifest.length(), sink);
             }
         };
     }
@@ -200,10 +216,21 @@ public final class Backups {
         return status.clusterId().orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED));
     }
 
-    private static void enter(Semaphore one, String what) {
-        if (!one.tryAcquire()) {
+    /** A client that has lost its permission can do nothing more, so its open connection must block nobody. */
+    private static void enter(AtomicReference<@Nullable Requester> running, Requester client, String what) {
+        Requester other = running.get();
+        if ((other != null && isPermitted(other)) || !running.compareAndSet(other, client)) {
             throw new Problem(Kind.NOT_APPLIED, "another " + what + " is running on this node")
                     .withHeader("Retry-After", "10");
+        }
+    }
+
+    private static boolean isPermitted(Requester client) {
+        try {
+            client.permission().run();
+            return true;
+        } catch (Problem _) { // its own request reports the cause
+            return false;
         }
     }
 

@@ -206,6 +206,9 @@ final class Export {
             source.download(manifest, (bytes, offset, length) -> out.write(format.chunk(bytes, offset, length)));
             written++;
         } catch (Problem problem) {
+            if (problem.isDenial()) {
+                throw problem;
+            }
             out.write(format.aborted(String.valueOf(problem.getMessage())));
             omit(key);
         }

@@ -210,7 +210,7 @@ public final class Import {
         } catch (ExpiredException _) {
             ending = new Ending.Skipped();
         } catch (Problem problem) {
-            if (value.isMalformed()) {
+            if (value.isMalformed() || problem.isDenial()) {
                 throw problem;
             }
             if (problem.kind() == Problem.Kind.VALUE_TOO_LARGE) {
@@ -248,6 +248,9 @@ public final class Import {
         try {
             return retries.retry(() -> write(entry, op));
         } catch (Problem problem) {
+            if (problem.isDenial()) {
+                throw problem;
+            }
             return new Ending.Failed(String.valueOf(problem.getMessage()));
         }
     }

@@ -112,7 +112,8 @@ final class IdentityIT {
         expect("repo:shop:routes", "PUT tofu/d/a 201 applied", "PUT tofu/d/a 412 not-applied", "GET other 403 denied",
                 "LOCK tofu/lock 200 applied", "PUT tofu/d/b 201 applied", "DELETE other 403 denied",
                 "PUT tofu/c 201 applied", "MOVE tofu/d/b 201 applied", "DELETE tofu/d/a 204 applied",
-                "DELETE tofu/d/ 204 applied", "POST /auth/session 200 applied", "POST /cluster/drain 403 denied");
+                "DELETE tofu/d/ 0 started", "DELETE tofu/d/ 204 applied", "POST /auth/session 200 applied",
+                "POST /cluster/drain 403 denied");
     }
 
     @Test
@@ -130,7 +131,8 @@ final class IdentityIT {
         String backup = gateway.get("/cluster/export?prefix=public/", OPS).body();
         gateway.send("POST", "/cluster/import", backup, OPS, LINES);
         gateway.send("POST", "/cluster/recover", "{}", OPS, "Content-Type: application/json");
-        assertThat(expect("/cluster/", "GET /cluster/export 200 read", "POST /cluster/import 200 applied",
+        assertThat(expect("/cluster/", "GET /cluster/export 0 started", "GET /cluster/export 200 read",
+                "POST /cluster/import 0 started", "POST /cluster/import 200 applied",
                 "POST /cluster/recover 200 not-applied").toString())
                 .contains("\"prefix\":\"public/\"", "\"imported\":1", "\"identities\":[\"ops\"]");
     }
