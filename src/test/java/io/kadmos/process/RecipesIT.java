@@ -178,6 +178,7 @@ final class RecipesIT {
                 diff -r photos copy
                 rclone move kadmos:photos kadmos:moved
                 rclone check --download photos kadmos:moved
+                [ "$(rclone cat kadmos:replaced/changed)" = one ]
                 rclone purge kadmos:
                 """);
 

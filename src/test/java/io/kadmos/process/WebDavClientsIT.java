@@ -1,10 +1,12 @@
 package io.kadmos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,6 +94,29 @@ final class WebDavClientsIT {
                 rclone sync --update photos k:photos
                 rclone check --download photos k:photos
                 """)).doesNotContain("ERROR").contains("1 matching files");
+    }
+
+    /** rclone deletes a file whose upload has failed. */
+    @Test
+    void theRcloneRecipeKeepsAFileThatHasGrownPastTheQuota() throws Exception {
+        Tool.named("rclone");
+        String sync = Files.readAllLines(Path.of("docs/recipes.md")).stream()
+                .filter(line -> line.startsWith("rclone sync")).findFirst().orElseThrow().replace("kadmos:", "k:");
+        Path policies = Files.writeString(directory.resolve("policies.yaml"),
+                "policies: [{prefix: files/, quota: 3MB}]");
+        try (RunningGateway limited = RunningGateway.start("--kadmos.policies.file=" + policies,
+                "--kadmos.http.request-deadline=20s")) {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> limited.get("/cluster/usage").body().contains("\"keys\""));
+            assertThat(run(url(limited) + "/dav/files/", "rclone", """
+                    export RCLONE_RETRIES=2 RCLONE_LOW_LEVEL_RETRIES=1
+                    mkdir photos; head -c 2000000 /dev/zero > photos/grows
+                    %s
+                    head -c 4000000 /dev/zero > photos/grows
+                    %s && exit 1
+                    rclone ls k:
+                    """.formatted(sync, sync))).contains("507").containsPattern("2000000 .*grows");
+        }
     }
 
     private String run(String url, String vendor, String script) throws Exception {
