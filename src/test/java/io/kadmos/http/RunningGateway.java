@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -57,8 +58,13 @@ public final class RunningGateway implements AutoCloseable {
 
     /** Starts a node with its bean of this type replaced, and waits until it serves requests. */
     public static <T> RunningGateway startWith(Class<T> type, T bean, String... settings) {
-        RunningGateway gateway = begin(context -> ((GenericApplicationContext) context).registerBean("ofTest", type,
-                () -> bean, definition -> definition.setPrimary(true)), settings);
+        return startWith(context -> context.registerBean("ofTest", type, () -> bean,
+                definition -> definition.setPrimary(true)), settings);
+    }
+
+    /** Starts a node whose context is changed before it creates any bean, and waits until it serves requests. */
+    public static RunningGateway startWith(Consumer<GenericApplicationContext> change, String... settings) {
+        RunningGateway gateway = begin(context -> change.accept((GenericApplicationContext) context), settings);
         gateway.awaitReady();
         return gateway;
     }

@@ -17,6 +17,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
+import java.util.List;
 
 import io.kadmos.simulation.mutants.Mutant.Target;
 
@@ -25,17 +26,29 @@ import io.kadmos.simulation.mutants.Mutant.Target;
  * mutant's class. That method takes the receiver as its first argument, and its calls to the target invoke the
  * original. Production code therefore needs no hooks, and mutants are ordinary code in the package of their target.
  */
-final class MutantLoader extends ClassLoader {
+public final class MutantLoader extends ClassLoader {
 
     private static final String OURS = "io.kadmos.";
     private static final String ORIGINAL = "$original";
 
-    private final Mutant mutant;
+    private final String replacements;
+    private final List<Target> targets;
     private final ClassFile classFile;
 
     MutantLoader(Mutant mutant) {
+        this(mutant.type(), mutant.targets());
+    }
+
+    /** Replaces one method outside the core, which is named like {@code io.kadmos.Type#method}. */
+    public static ClassLoader replacing(String method, Class<?> replacements) {
+        String[] parts = method.split("#", 2);
+        return new MutantLoader(replacements.getName(), List.of(new Target(parts[0], parts[1])));
+    }
+
+    private MutantLoader(String replacements, List<Target> targets) {
         super(MutantLoader.class.getClassLoader());
-        this.mutant = mutant;
+        this.replacements = replacements;
+        this.targets = targets;
         this.classFile = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
                 ClassHierarchyResolver.ofResourceParsing(MutantLoader.class.getClassLoader())
                         .orElse(ClassHierarchyResolver.defaultResolver())));
@@ -67,10 +80,10 @@ final class MutantLoader extends ClassLoader {
 
     private byte[] mutate(String name, byte[] original) {
         byte[] bytes = original;
-        for (Target target : mutant.targets()) {
+        for (Target target : targets) {
             if (name.equals(target.type())) {
                 bytes = transform(bytes, (builder, element) -> redirect(builder, element, target));
-            } else if (name.equals(mutant.type())) {
+            } else if (name.equals(replacements)) {
                 bytes = transform(bytes, ClassTransform.transformingMethodBodies(meanOriginal(target)));
             }
         }
@@ -108,7 +121,7 @@ final class MutantLoader extends ClassLoader {
         for (int i = 0; i < type.parameterCount(); i++) {
             code.loadLocal(TypeKind.from(type.parameterType(i)), code.parameterSlot(i));
         }
-        code.invokestatic(ClassDesc.of(mutant.type()), target.method(), called);
+        code.invokestatic(ClassDesc.of(replacements), target.method(), called);
         code.return_(TypeKind.from(type.returnType()));
     }
 

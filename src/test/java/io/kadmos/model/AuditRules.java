@@ -1,0 +1,66 @@
+package io.kadmos.model;
+
+import static io.kadmos.model.Violation.require;
+
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.Request.Kind;
+import io.kadmos.model.Step.Fault;
+
+/** Checks the audit lines of one step: each change has exactly one, and nothing else is logged as applied. */
+record AuditRules(List<JsonNode> lines) {
+
+    void check(List<Exchange> exchanges) {
+        List<JsonNode> unexplained = new ArrayList<>(lines.stream().filter(line -> is(line, "applied")).toList());
+        for (Exchange exchange : exchanges) {
+            // Exception: an import has lines for the request, and none for its keys.
+            if (exchange.request.kind() != Kind.IMPORT) {
+                exchange.changes.forEach(change -> unexplained.removeAll(linesOf(exchange, change)));
+            }
+        }
+        for (Exchange exchange : exchanges) {
+            unexplained.stream().filter(line -> isOfRequest(line, exchange)).findFirst().ifPresent(unexplained::remove);
+        }
+        require(unexplained.isEmpty(), "only changes are logged as applied", unexplained + " for " + exchanges);
+    }
+
+    private List<JsonNode> linesOf(Exchange exchange, Change change) {
+        List<JsonNode> own = lines.stream().filter(line -> isBy(line, exchange)
+                && line.path("key").asString("").equals(change.key())).toList();
+        List<JsonNode> found = own.stream().filter(line -> line.path("version").asString("").equals(change.version()))
+                .toList();
+        // Exception: a write whose outcome is unknown is logged as such, and its retry has a line of its own.
+        boolean isUnknown = exchange.hasMetFault && exchange.step.fault() == Fault.UNKNOWN
+                && own.stream().anyMatch(line -> is(line, "unknown"));
+        boolean isRetry = exchange.request.options().idempotencyKey() != null && exchange.isInterleaved;
+        require(isUnknown || ((found.size() == 1 || (isRetry && found.size() == 2))
+                && (is(found.getFirst(), "applied") || (is(found.getFirst(), "unknown") && !exchange.hasSucceeded()))),
+                "each change has exactly one audit line", change + " by " + exchange + " has " + lines);
+        if (change.after() != null && change.after().expiresAt() != null && !isUnknown) {
+            require(found.stream().anyMatch(line -> line.path("expiresAt").asString("")
+                    .equals(change.after().expiresAt().toString())), "the line of a write has its expiry", found);
+        }
+        return found;
+    }
+
+    /** Exception: a retry, an import, a COPY and a request for a folder have a line for the request. */
+    private static boolean isOfRequest(JsonNode line, Exchange exchange) {
+        Request request = exchange.request;
+        boolean isWhole = request.kind() == Kind.IMPORT || request.kind().isTransfer()
+                || (request.kind() == Kind.DELETE && request.isDav());
+        return isBy(line, exchange) && exchange.hasSucceeded() && (request.options().idempotencyKey() != null
+                || (isWhole && (request.kind() == Kind.IMPORT || !exchange.changes.isEmpty())
+                        && line.path("operation").asString().equals(Wire.method(request.kind()))));
+    }
+
+    private static boolean isBy(JsonNode line, Exchange exchange) {
+        return line.path("identities").path(0).asString("").equals(exchange.request.options().token());
+    }
+
+    private static boolean is(JsonNode line, String outcome) {
+        return line.path("outcome").asString("").equals(outcome);
+    }
+}

@@ -1,0 +1,265 @@
+package io.kadmos.model;
+
+import static io.kadmos.model.Violation.require;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Policy;
+import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.Request.Kind;
+import io.kadmos.model.Value.Origin;
+
+/**
+ * Says whether a request may make a change. While a file changes, a request may obey any version that was in force
+ * since it began.
+ */
+record ChangeRules(Exchange exchange, Change change) {
+
+    /** An expiry is computed a little earlier or later than the write is applied. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(30);
+
+    /** Returns the origin of the new value. @throws Violation if no operation of the request allows the change */
+    Origin check() {
+        List<Request> naming = exchange.request.operations().stream().filter(this::names).toList();
+        require(!naming.isEmpty(), "a request changes only the keys that it names", this);
+        return any(naming.stream(), operation -> any(exchange.policies.stream(), file -> check(operation, file)));
+    }
+
+    private static <T> Origin any(Stream<T> candidates, Function<T, Origin> check) {
+        Violation first = null;
+        for (T candidate : candidates.toList()) {
+            try {
+                return check.apply(candidate);
+            } catch (Violation violation) {
+                first = first == null ? violation : first;
+            }
+        }
+        throw first;
+    }
+
+    private boolean names(Request operation) {
+        return operation.kind() == Kind.IMPORT
+                ? exchange.backup.containsKey(change.key())
+                : Stream.of(operation.key(), operation.destination()).filter(Objects::nonNull)
+                        .anyMatch(name -> isNamed(operation, name));
+    }
+
+    private boolean isNamed(Request operation, String name) {
+        return operation.isDav() && !operation.kind().isPut()
+                ? change.key().equals(Request.asFile(name)) || change.key().startsWith(Request.asFolder(name))
+                : change.key().equals(name);
+    }
+
+    private Origin check(Request operation, PolicyFile file) {
+        if (operation.kind() == Kind.IMPORT) {
+            return imported(operation);
+        }
+        boolean isUndone = operation.kind().isTransfer()
+                && change.key().equals(Request.asFolder(operation.destination()))
+                && change.before() != null && change.before().isUnfinishedMarker();
+        requirePermission(change.after() == null && operation.kind() != Kind.UNLOCK && !isUndone ? "delete" : "write");
+        Policy policy = file.of(change.key());
+        if (change.after() != null) {
+            checkProtection(operation, policy);
+        }
+        if (operation.kind().isTransfer()) {
+            return transferred(operation, file);
+        }
+        require(exchange.holds(operation, change.before()), "a write obeys its condition", this);
+        return switch (operation.kind()) {
+            case PUT, POST -> stored(operation.body().whole(), operation.options().ttl(), policy);
+            case MKCOL -> change.before() == null ? stored("", null, policy) : refuse("MKCOL replaces nothing");
+            case ADD, APPEND, TOUCH, PATCH -> updated(operation, policy);
+            case LOCK -> locked(operation);
+            case UNLOCK -> unlocked(operation);
+            case DELETE -> change.after() == null ? null : refuse("a delete stores nothing");
+            default -> refuse("a read changes nothing");
+        };
+    }
+
+    /** A request with several threads may have passed its checks just before the file changed. */
+    private void requirePermission(String permission) {
+        Request request = exchange.request;
+        boolean hasThreads = request.kind() == Kind.BATCH || request.kind() == Kind.IMPORT || request.isDav();
+        require((hasThreads ? exchange.tokens : List.of(change.tokens())).stream()
+                .anyMatch(file -> file.allow(request.options().token(), permission, change.key())),
+                "a write needs its permission until it is committed", this);
+    }
+
+    private void checkProtection(Request operation, Policy policy) {
+        require(policy.type() != Type.ARCHIVE, "clients cannot write to a history", this);
+        boolean keepsBytes = change.before() == null || change.before().content().equals(change.after().content());
+        require(policy.type() != Type.WRITE_ONCE || (keepsBytes && operation.kind() != Kind.LOCK
+                && operation.options().ttl() == null), "a write-once key keeps its value", this);
+    }
+
+    /** Exception: a restore obeys no policy. */
+    private Origin imported(Request operation) {
+        requirePermission("admin");
+        Value saved = exchange.backup.get(change.key());
+        require(change.after() != null && change.after().content().equals(saved.content())
+                && change.after().type().equals(saved.type())
+                && !(operation.keepsExisting() && change.before() != null),
+                "an import stores the value of the backup", this);
+        requireExpiry(saved.expiresAt());
+        Origin origin = saved.origin();
+        return new Origin(origin.isLock(), origin.isCached(), origin.hasCacheExpiry(), false);
+    }
+
+    private Origin stored(String content, Duration ttl, Policy policy) {
+        requireContent(content);
+        require(policy.type() != Type.WRITE_ONCE || change.before() == null
+                || change.before().origin().hasCacheExpiry(), "the same bytes leave a write-once key unchanged", this);
+        return withNewExpiry(ttl, policy);
+    }
+
+    private Origin withNewExpiry(Duration ttl, Policy policy) {
+        require(ttl == null || policy.type() != Type.HISTORY, "a value with a history does not expire", this);
+        requireExpiry(after(ttl == null ? policy.defaultTtl() : ttl));
+        return new Origin(false, policy.type() == Type.CACHE, policy.type() == Type.CACHE && ttl == null,
+                change.after().origin().isLost());
+    }
+
+    private Origin updated(Request operation, Policy policy) {
+        requirePermission("read");
+        Value before = change.before();
+        String present = before == null ? "" : before.content();
+        requireContent(switch (operation.kind()) {
+            case ADD -> present.isEmpty() ? "1" : increment(present);
+            case APPEND -> present + operation.body().whole();
+            case PATCH -> before == null ? null : operation.body().whole();
+            default -> before == null ? null : present;
+        });
+        Duration ttl = operation.options().ttl();
+        if (before == null) {
+            return withNewExpiry(ttl, policy);
+        }
+        Origin was = before.origin();
+        boolean isCache = policy.type() == Type.CACHE;
+        if (ttl != null) {
+            require(policy.type() != Type.HISTORY || was.isLock(), "a value with a history does not expire", this);
+            requireExpiry(after(ttl));
+        } else {
+            requireExpiry(was.hasCacheExpiry() && !isCache ? after(policy.defaultTtl()) : before.expiresAt());
+        }
+        return new Origin(was.isLock(), was.isCached() && isCache, was.hasCacheExpiry() && isCache && ttl == null,
+                was.isLost());
+    }
+
+    private static String increment(String number) {
+        return number.strip().matches("[0-9]{1,18}") ? Long.toString(Long.parseLong(number.strip()) + 1) : null;
+    }
+
+    private Origin locked(Request operation) {
+        requirePermission("read");
+        Value before = change.before();
+        requireContent(operation.body().whole());
+        require(before == null || (before.origin().isLock() && before.content().equals(change.after().content())),
+                "a lock has one holder", this);
+        Duration ttl = operation.options().ttl();
+        requireExpiry(ttl == null && before != null ? before.expiresAt() : after(ttl));
+        return new Origin(true, false, false, false);
+    }
+
+    private Origin unlocked(Request operation) {
+        Value before = change.before();
+        boolean isForced = operation.body() == null;
+        require(change.after() == null
+                && (isForced || (before != null && before.content().equals(operation.body().whole()))),
+                "only its holder releases a lock", this);
+        if (isForced || !before.origin().isLock()) {
+            requirePermission("delete");
+        }
+        return null;
+    }
+
+    private Origin transferred(Request operation, PolicyFile file) {
+        String key = change.key();
+        if (isNamed(operation, operation.key())) {
+            String copy = counterpart(operation, operation.key(), operation.destination());
+            require(operation.kind() == Kind.MOVE && change.after() == null && change.before() != null
+                    && exchange.changes.stream().anyMatch(each -> each.key().equals(copy) && each.after() != null
+                            && each.after().content().equals(change.before().content())),
+                    "a move deletes only what it has copied", this);
+            return null;
+        }
+        boolean isOwn = exchange.changes.stream().anyMatch(each -> each.key().equals(key));
+        require(!operation.keepsExisting() || change.before() == null || isOwn, "Overwrite: F replaces nothing", this);
+        if (operation.isDav() && key.equals(Request.asFolder(operation.destination())) && change.after() != null) {
+            requireContent("");
+            require(change.before() == null || change.before().content().isEmpty(), "a marker replaces no value", this);
+            // Exception: the marker of an unfinished transfer neither expires nor is evicted.
+            return withNewExpiry(null, change.after().isUnfinishedMarker() ? PolicyFile.NONE.of(key) : file.of(key));
+        }
+        if (change.after() == null) {
+            checkReplaced(operation, file.of(key), isOwn);
+            return null;
+        }
+        String source = counterpart(operation, operation.destination(), operation.key());
+        List<Value> read = exchange.valuesOf(source).filter(each -> each.content().equals(change.after().content()))
+                .toList();
+        require(!read.isEmpty() && exchange.tokens.stream()
+                .anyMatch(each -> each.allow(operation.options().token(), "read", source)),
+                "a copy has the bytes of a source that its token may read", this);
+        return any(read.stream(), value -> any(exchange.policies.stream(),
+                ofSource -> copied(operation, value, ofSource.of(source), file.of(key))));
+    }
+
+    private void checkReplaced(Request operation, Policy policy, boolean isOwn) {
+        require(operation.isDav() && (policy.type() != Type.WRITE_ONCE || isOwn),
+                "a copy or move deletes no write-once key", this);
+        boolean isOld = exchange.changes.stream().limit(1).allMatch(first -> change.before() == null
+                || change.before().version().compareTo(first.version()) < 0);
+        require(isOwn || isOld, "a copy or move deletes no key that was written meanwhile", this);
+    }
+
+    private Origin copied(Request operation, Value source, Policy from, Policy to) {
+        require(exchange.holds(operation, source), "a write obeys its condition", this);
+        // Exception: a copy from a cache, a history or a prefix with a default TTL does not keep any expiry.
+        boolean keepsExpiry = source.expiresAt() != null && !source.origin().hasCacheExpiry()
+                && from.defaultTtl() == null && from.type() != Type.ARCHIVE;
+        Duration left = keepsExpiry ? Duration.between(change.time(), source.expiresAt()) : null;
+        return stored(source.content(), Optional.ofNullable(operation.options().ttl()).orElse(left), to);
+    }
+
+    /** The key at the other end of a transfer that corresponds to the changed key. */
+    private String counterpart(Request operation, String from, String to) {
+        if (!operation.isDav()) {
+            return to;
+        }
+        return Request.asFile(to) + change.key().substring(Request.asFile(from).length());
+    }
+
+    private Instant after(Duration ttl) {
+        return ttl == null ? null : change.time().plus(ttl);
+    }
+
+    private void requireContent(String expected) {
+        require(change.after() != null && change.after().content().equals(expected),
+                "a write stores the bytes that were asked for", this);
+    }
+
+    private void requireExpiry(Instant expected) {
+        Instant actual = change.after().expiresAt();
+        require(expected == null || actual == null
+                ? Objects.equals(expected, actual)
+                : Duration.between(expected, actual).abs().compareTo(TOLERANCE) < 0,
+                "a value expires only as its writer or the present policy asks", this + ", expected " + expected);
+    }
+
+    private Origin refuse(String rule) {
+        throw new Violation(rule, toString());
+    }
+
+    @Override
+    public String toString() {
+        return change + " by " + exchange.request;
+    }
+}

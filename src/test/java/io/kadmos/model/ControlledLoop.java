@@ -1,0 +1,101 @@
+package io.kadmos.model;
+
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.kadmos.dht.runtime.EventLoop;
+
+/** A real event loop whose clocks stand still, and whose timers fire, only when the test says so. */
+final class ControlledLoop implements EventLoop {
+
+    /** Shorter delays only pace an operation, which must be able to finish while the clock stands still. */
+    private static final Duration PACING = Duration.ofMillis(20);
+    private static final Duration PATIENCE = Duration.ofMillis(50);
+
+    private final EventLoop real;
+    private final Instant origin = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    private final NavigableSet<Due> timers = new TreeSet<>(Comparator.comparing(Due::at).thenComparing(Due::number));
+    private final AtomicInteger unfinished = new AtomicInteger();
+    private volatile Duration uptime = Duration.ZERO;
+    private long scheduled;
+
+    private record Due(Duration at, long number, Runnable task) {}
+
+    ControlledLoop(EventLoop real) {
+        this.real = real;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        unfinished.incrementAndGet();
+        real.execute(() -> {
+            try {
+                task.run();
+            } finally {
+                unfinished.decrementAndGet();
+            }
+        });
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+        Due due = new Due(uptime.plus(delay), scheduled++, task);
+        timers.add(due);
+        if (delay.compareTo(PACING) < 0) {
+            real.schedule(delay, () -> {
+                if (timers.remove(due)) {
+                    task.run();
+                }
+            });
+        }
+        return () -> timers.remove(due);
+    }
+
+    @Override
+    public Instant wallTime() {
+        return origin.plus(uptime);
+    }
+
+    @Override
+    public Duration uptime() {
+        return uptime;
+    }
+
+    /** Waits for an operation of the node. One that is waiting for a timer gets a little time. */
+    <T> T await(CompletableFuture<T> result) {
+        while (true) {
+            try {
+                return result.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                advance(PACING);
+            } catch (InterruptedException | ExecutionException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /** Moves both clocks, fires each timer that is due once, and waits for the resulting tasks. */
+    void advance(Duration time) {
+        execute(() -> {
+            uptime = uptime.plus(time);
+            while (!timers.isEmpty() && timers.first().at.compareTo(uptime) <= 0) {
+                execute(timers.pollFirst().task);
+            }
+        });
+        do {
+            CompletableFuture<Boolean> turn = new CompletableFuture<>();
+            real.execute(() -> turn.complete(true));
+            turn.join();
+        } while (unfinished.get() > 0);
+    }
+}

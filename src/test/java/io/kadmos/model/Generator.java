@@ -1,0 +1,236 @@
+package io.kadmos.model;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.kadmos.model.PolicyFile.Policy;
+import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.Request.Condition;
+import io.kadmos.model.Request.Kind;
+import io.kadmos.model.Request.Options;
+import io.kadmos.model.Request.Text;
+import io.kadmos.model.Step.Fault;
+
+/**
+ * Turns a seed into steps. Few names make requests meet. Each seed uses a random part of the methods, sizes and
+ * faults, so that rare combinations are frequent in some runs (swarm testing), and a request often repeats or varies
+ * an earlier one. The generator knows nothing about particular faults.
+ */
+final class Generator {
+
+    /** The size above which a value is stored in chunks. */
+    static final int SMALL = 1 << 20;
+
+    private static final int STEPS = 30;
+    private static final List<String> TOPS = List.of("a/", "b/", "c/");
+    private static final List<String> TOKENS = List.of("one", "two");
+
+    private final SplittableRandom random;
+    private final List<Kind> kinds = new ArrayList<>();
+    private final List<Integer> sizes;
+    private final List<String> names;
+    private final List<Fault> faults;
+    private final List<Request> earlier = new ArrayList<>();
+    private final double ofDav;
+    private final double ofOptions;
+    private final double ofTokens;
+    private final double ofFaults;
+    private final double ofInterleaving;
+    private final double ofPolicies;
+    private int counter;
+
+    Generator(long seed) {
+        random = new SplittableRandom(seed);
+        Stream.of(Kind.values()).filter(_ -> chance(0.25)).forEach(kinds::add);
+        for (Kind usual : List.of(Kind.PUT, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND)) {
+            IntStream.range(0, random.nextInt(3) * random.nextInt(4)).forEach(_ -> kinds.add(usual));
+        }
+        kinds.add(Kind.PUT);
+        sizes = Stream.of(0, 0, 0, 300, 300, 1_500, chance(0.3) ? 150_000 : 0, chance(0.1) ? SMALL + 50_000 : 300)
+                .toList();
+        names = chance(0.15) ? List.of("x", "y", "k".repeat(490)) : List.of("x", "y", "z");
+        faults = Stream.of(Fault.STOP, Fault.STOP, Fault.DISK_FULL, Fault.DISK_FULL,
+                chance(0.3) ? Fault.NO_QUORUM : Fault.STOP, chance(0.3) ? Fault.UNKNOWN : Fault.STOP).toList();
+        ofDav = pick(List.of(0.0, 0.5, 0.9));
+        ofOptions = pick(List.of(0.0, 0.1, 0.3));
+        ofTokens = pick(List.of(0.0, 0.0, 0.5));
+        ofFaults = pick(List.of(0.0, 0.1, 0.4));
+        ofInterleaving = pick(List.of(0.0, 0.1, 0.5));
+        ofPolicies = pick(List.of(0.0, 0.05, 0.2));
+    }
+
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>(List.of(new Step.SetTokens(tokens())));
+        if (chance(0.7)) {
+            steps.add(new Step.SetPolicies(policies()));
+        }
+        steps.add(new Step.Send(batch(2 + random.nextInt(8), List.of(Kind.PUT), Options.NONE)));
+        while (steps.size() < STEPS) {
+            steps.add(chance(ofInterleaving)
+                    ? new Step.Interleave(send(request()), random.nextInt(1 << random.nextInt(5)),
+                            chance(0.7) ? send(chance(0.7) ? varied(earlier.getLast()) : request()) : fileChange(),
+                            chance(0.5) ? 0 : random.nextLong())
+                    : step());
+        }
+        return steps;
+    }
+
+    private Step step() {
+        if (chance(ofPolicies) || chance(ofTokens / 8)) {
+            return fileChange();
+        }
+        if (chance(0.05)) { // no sum of these is near a TTL
+            return new Step.Pass(pick(List.of(Duration.ZERO, Duration.ofMinutes(25), Duration.ofMinutes(75),
+                    Duration.ofDays(chance(0.5) ? 100 : 400))));
+        }
+        return sizes.getLast() > SMALL && chance(0.1) ? new Step.LoseChunk(random.nextInt(2)) : send(request());
+    }
+
+    private Step fileChange() {
+        return chance(ofTokens) ? new Step.SetTokens(tokens()) : new Step.SetPolicies(policies());
+    }
+
+    private Step.Send send(Request request) {
+        return chance(ofFaults)
+                ? new Step.Send(request, pick(faults), random.nextInt(1 << random.nextInt(request.isDav() ? 7 : 3)))
+                : new Step.Send(request);
+    }
+
+    private Request request() {
+        Request request = !earlier.isEmpty() && chance(0.35)
+                ? varied(chance(0.6) ? earlier.getLast() : pick(earlier))
+                : request(pick(kinds));
+        earlier.add(request);
+        return request;
+    }
+
+    /** The same request, or one that shares a name with it. */
+    private Request varied(Request request) {
+        if (chance(0.25) || request.key().isEmpty()) {
+            return request;
+        }
+        if (request.destination() == null) {
+            Request other = request(pick(kinds));
+            return other.key().isEmpty() || other.kind() == Kind.EXPORT
+                    ? other
+                    : other.between(request.key(), other.destination());
+        }
+        String from = request.key();
+        String to = request.destination();
+        String other = from.endsWith("/") ? folder() : name();
+        Options options = request.options();
+        return (switch (random.nextInt(5)) {
+            case 0, 1 -> from.equals(Request.NEWEST_COPY) ? request : request.between(to, from);
+            case 2 -> request.between(other, to);
+            case 3 -> request.between(to, other);
+            default -> request.between(Request.asFolder(from) + "s/", Request.asFolder(to) + "s/");
+        }).with(new Options(options.token(), options.ttl(), options.condition(), null));
+    }
+
+    private Request request(Kind kind) {
+        boolean isDav = chance(ofDav) && List.of(Kind.GET, Kind.HEAD, Kind.PUT, Kind.DELETE, Kind.COPY, Kind.MOVE,
+                Kind.MKCOL, Kind.PROPFIND, Kind.PROPPATCH, Kind.OPTIONS).contains(kind);
+        Options options = options(kind, isDav);
+        boolean isFolder = chance(
+                kind == Kind.MKCOL || kind == Kind.PROPFIND || (isDav && kind != Kind.PUT) ? 0.8 : 0.02);
+        String key = switch (kind) {
+            case LIST, EXPORT -> chance(0.6) ? "" : folder();
+            case BATCH, IMPORT -> "";
+            case GET, DELETE, COPY, MOVE -> chance(0.04) ? pick(List.of(Request.NEWEST_COPY, "h/")) : name(isFolder);
+            default -> name(isFolder);
+        };
+        return kind == Kind.BATCH
+                ? batch(1 + random.nextInt(4), List.of(Kind.PUT, Kind.PUT, Kind.GET, Kind.DELETE), options)
+                : new Request(kind, isDav, key, kind.isTransfer() ? name(isFolder != chance(0.05)) : null, body(kind),
+                        options, (kind.isTransfer() || kind == Kind.IMPORT) && chance(0.3), List.of());
+    }
+
+    /** The lines have different keys, so that each change belongs to one line. */
+    private Request batch(int count, List<Kind> ofLines, Options options) {
+        List<Request> lines = Stream.generate(this::name).limit(count).distinct().map(key -> {
+            Kind kind = pick(ofLines);
+            Options own = options(kind, false);
+            Text body = kind == Kind.PUT ? text(pick(sizes.subList(0, sizes.size() - 1))) : null;
+            return Request.of(kind, key, body).with(new Options(Tokens.ADMIN, own.ttl(), own.condition(), null));
+        }).toList();
+        return Request.of(Kind.BATCH, "", null).with(options).with(lines);
+    }
+
+    private Options options(Kind kind, boolean isDav) {
+        boolean stores = kind.isPut() || kind.isUpdate() || kind == Kind.LOCK || kind.isTransfer();
+        boolean writes = stores || kind == Kind.DELETE;
+        boolean hasTtl = kind == Kind.TOUCH || (stores && !isDav && chance(ofOptions));
+        return new Options(chance(ofTokens) ? pick(TOKENS) : Tokens.ADMIN,
+                hasTtl ? Duration.ofMinutes(pick(List.of(10, 110))) : null,
+                writes && chance(isDav ? ofOptions / 4 : ofOptions)
+                        ? pick(List.of(Condition.values()))
+                        : Condition.NONE,
+                writes && kind != Kind.MOVE && chance(ofOptions) ? "i" + counter++ : null);
+    }
+
+    private Text body(Kind kind) {
+        return switch (kind) {
+            case PUT, POST -> chance(0.2) ? new Text(pick(List.of("7", "{\"n\":0}")), 0) : text(pick(sizes));
+            case APPEND -> text(pick(sizes.subList(0, sizes.size() - 1)));
+            case PATCH -> new Text("{\"n\":" + counter++ + "}", 0);
+            case LOCK -> new Text(pick(TOKENS), chance(0.5) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
+            case UNLOCK -> chance(0.3) ? null : new Text(pick(TOKENS), 0);
+            default -> null;
+        };
+    }
+
+    private Text text(int size) {
+        return new Text("v" + counter++, size);
+    }
+
+    private String name(boolean isFolder) {
+        if (!isFolder) {
+            return name();
+        }
+        return chance(0.15) ? Request.asFile(folder()) : folder();
+    }
+
+    private String name() {
+        return folder() + pick(names);
+    }
+
+    private String folder() {
+        return pick(TOPS) + (chance(0.25) ? "s/" : "");
+    }
+
+    private PolicyFile policies() {
+        List<Policy> all = new ArrayList<>();
+        for (String top : TOPS) {
+            Type type = pick(List.of(Type.PLAIN, Type.PLAIN, Type.CACHE, Type.CACHE, Type.WRITE_ONCE, Type.HISTORY));
+            boolean hasHistory = all.stream().anyMatch(each -> each.type() == Type.HISTORY);
+            int size = pick(List.of(1_024, 2_000, 4_000, 200_000, 1_500_000));
+            if (chance(0.7) && !(type == Type.HISTORY && hasHistory)) {
+                all.add(new Policy(top + (chance(0.15) ? "s/" : ""), type,
+                        type == Type.CACHE || chance(type == Type.PLAIN ? 0.8 : 0.4) ? size : 0,
+                        type != Type.HISTORY && chance(0.2)));
+            }
+        }
+        return new PolicyFile(all);
+    }
+
+    private Tokens tokens() {
+        return new Tokens(TOKENS.stream().filter(_ -> chance(0.85)).map(name -> {
+            String prefix = chance(0.6) ? "" : folder();
+            List<String> permissions = Stream.of("read", "write", "delete", "admin")
+                    .filter(each -> chance(0.75) && (prefix.isEmpty() || !each.equals("admin"))).toList();
+            return new Tokens.Token(name, prefix, permissions.isEmpty() ? List.of("read") : permissions);
+        }).toList());
+    }
+
+    private boolean chance(double probability) {
+        return random.nextDouble() < probability;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,78 @@
+package io.kadmos.model;
+
+import static io.kadmos.model.Violation.require;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.regex.Pattern;
+
+import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Type;
+
+/** What a history must keep, and what its size limit may delete. */
+final class HistoryRules {
+
+    private static final Pattern COPY = Pattern.compile("h/.*/[0-9]{8}T[0-9.]{10}Z-[0-9a-f]{32}");
+
+    private HistoryRules() {}
+
+    /** Exception: the copy of a value is the cluster's own work, and stays even if the write then fails. */
+    static boolean isArchiving(Exchange exchange, Change change) {
+        return change.after() != null && COPY.matcher(change.key()).matches() && exchange.policies.stream()
+                .anyMatch(file -> exchange.states.stream().flatMap(state -> state.entrySet().stream())
+                        .anyMatch(each -> file.of(each.getKey()).type() == Type.HISTORY
+                                && change.key().endsWith(each.getValue().version())
+                                && change.after().content().equals(each.getValue().content())))
+                && exchange.request.kind() != Request.Kind.IMPORT;
+    }
+
+    /** Exception: restores, locks, folder markers and values that have lost a chunk leave no copy. */
+    static void checkKept(Exchange exchange, Change change, NavigableMap<String, Value> keys) {
+        Value before = change.before();
+        if (before == null || before.origin().isLock() || before.origin().isLost()
+                || (change.key().endsWith("/") && before.content().isEmpty())
+                || exchange.request.kind() == Request.Kind.IMPORT
+                || exchange.policies.stream().anyMatch(file -> file.of(change.key()).type() != Type.HISTORY)) {
+            return;
+        }
+        require(exchange.states.stream()
+                .flatMap(state -> Exchange.inside(state, PolicyFile.ARCHIVE).entrySet().stream())
+                .anyMatch(each -> each.getKey().endsWith(before.version())), "a history keeps every replaced value",
+                change + " by " + exchange.request + " with " + keys.keySet());
+    }
+
+    /** The node itself deletes only copies that are not the newest of their key. */
+    static void checkTrim(Change change, NavigableMap<String, Value> keys, PolicyFile policies) {
+        String key = change.key();
+        require(change.after() == null && COPY.matcher(key).matches()
+                && (change.before() == null || !isNewest(key, keys)),
+                "the limit of a history deletes only older copies",
+                change + " under " + policies);
+    }
+
+    /** Exception: only a write under the history applies its size, and one that meets a running trim starts none. */
+    static boolean startsTrim(Exchange exchange) {
+        return !exchange.isInterleaved && !exchange.hasMetFault && !exchange.request.isDav() && exchange.hasSucceeded()
+                && (exchange.request.kind().isPut() || exchange.request.kind().isUpdate())
+                && exchange.policies.getFirst().of(exchange.request.key()).type() == Type.HISTORY;
+    }
+
+    /** Exception: the newest copies stay, and a history that they fill is trimmed after it has grown by a tenth. */
+    static boolean isWithinSize(NavigableMap<String, Value> keys, PolicyFile policies) {
+        long size = policies.of(PolicyFile.ARCHIVE).size();
+        return size == 0 || Value.usage(keys, PolicyFile.ARCHIVE) <= Math.max(size, newestBytes(keys)) * 1.1;
+    }
+
+    private static long newestBytes(NavigableMap<String, Value> keys) {
+        return Exchange.inside(keys, PolicyFile.ARCHIVE).entrySet().stream()
+                .filter(each -> !COPY.matcher(each.getKey()).matches() || isNewest(each.getKey(), keys))
+                .mapToLong(each -> Value.size(each.getKey(), each.getValue())).sum();
+    }
+
+    private static boolean isNewest(String copy, NavigableMap<String, Value> keys) {
+        int end = copy.lastIndexOf('/') + 1;
+        return Exchange.inside(keys, copy.substring(0, end)).entrySet().stream().map(Map.Entry::getKey)
+                .noneMatch(other -> other.compareTo(copy) > 0 && other.indexOf('/', end) < 0
+                        && COPY.matcher(other).matches());
+    }
+}

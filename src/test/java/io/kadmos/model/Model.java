@@ -1,0 +1,149 @@
+package io.kadmos.model;
+
+import static io.kadmos.model.Violation.require;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Type;
+
+/** The keys, policies and tokens as they must be. It checks each change when it is applied. Thread-safe. */
+final class Model {
+
+    private final ModelNode node;
+    private final List<Exchange> open = new ArrayList<>();
+    private final Set<String> versions = new HashSet<>();
+    private final UnfinishedMoves moves = new UnfinishedMoves();
+    private final LimitRules limits = new LimitRules();
+    private final Retries retries = new Retries();
+    /** Replaced by a copy for each change, because the exchanges keep the earlier states. */
+    private NavigableMap<String, Value> keys = new TreeMap<>();
+    private PolicyFile policies = PolicyFile.NONE;
+    private volatile Tokens tokens = Tokens.NONE;
+
+    Model(ModelNode node) {
+        this.node = node;
+    }
+
+    synchronized NavigableMap<String, Value> keys() {
+        return keys;
+    }
+
+    synchronized PolicyFile policies() {
+        return policies;
+    }
+
+    Tokens tokens() {
+        return tokens;
+    }
+
+    synchronized void replace(PolicyFile next) {
+        policies = next;
+        open.forEach(each -> each.policies.add(next));
+        limits.forgetLocks();
+        node.replace(next);
+    }
+
+    synchronized void replace(Tokens next) {
+        node.replace(next);
+        tokens = next;
+        open.forEach(each -> each.tokens.add(next));
+    }
+
+    synchronized void loseChunk(int index) {
+        keys.forEach((key, value) -> {
+            if (value.content().length() > Generator.SMALL && node.loseChunk(key, index)) {
+                set(key, value.with(value.origin().lost()));
+            }
+        });
+    }
+
+    synchronized Exchange begin(Step.Send step) {
+        Request request = step.request();
+        if (request.key().equals(Request.NEWEST_COPY)) {
+            var copies = Exchange.inside(keys, PolicyFile.ARCHIVE);
+            request = request.between(copies.isEmpty() ? "h/none" : copies.lastKey(), request.destination());
+        }
+        Exchange exchange = new Exchange(step, request);
+        exchange.states.add(keys);
+        exchange.policies.add(policies);
+        exchange.tokens.add(tokens);
+        exchange.unfinished = moves.all();
+        open.add(exchange);
+        return exchange;
+    }
+
+    /** The store has reported a write as applied. The owner is null for the node's own work. */
+    synchronized void written(Exchange owner, String key, String version, Tokens atCall) {
+        if (!versions.add(version)) {
+            return; // a retry
+        }
+        Value before = keys.get(key);
+        Value after = node.read(key);
+        if (after != null && after.content() == null && before != null && before.origin().isLost()) {
+            after = new Value(before.content(), after.type(), version, after.expiresAt(), after.origin().lost());
+        }
+        Change change = new Change(key, before, after, version, node.now(), atCall);
+        if (owner == null) {
+            HistoryRules.checkTrim(change, keys, policies);
+            set(key, null);
+            return;
+        }
+        require(after == null || after.content() != null, "a stored value has all its chunks", key);
+        if (HistoryRules.isArchiving(owner, change)) {
+            set(key, after);
+            return;
+        }
+        Value.Origin origin = new ChangeRules(owner, change).check();
+        HistoryRules.checkKept(owner, change, keys);
+        retries.applied(owner, change);
+        moves.changed(owner, change);
+        owner.changes.add(change);
+        set(key, after == null ? null : after.with(origin));
+    }
+
+    /** Accepts a change that no request made, if it is an expiry or an eviction. */
+    synchronized void reconcile(String key) {
+        reconcile(key, node.version(key));
+    }
+
+    /** Exception: a value that nobody writes again keeps the expiry that an earlier policy gave it. */
+    private void reconcile(String key, String version) {
+        Value known = keys.get(key);
+        if (Objects.equals(version, known == null ? null : known.version())) {
+            return;
+        }
+        require(version == null, "only requests write keys", key);
+        boolean hasExpired = known.expiresAt() != null && !known.expiresAt().isAfter(node.now());
+        boolean isEvicted = known.origin().isCached() && (policies.of(key).type() == Type.CACHE || open.stream()
+                .anyMatch(each -> each.policies.stream().anyMatch(file -> file.of(key).type() == Type.CACHE)));
+        require(hasExpired || isEvicted, "a value stays until it is named, expires or is evicted", key + " " + known);
+        set(key, null);
+    }
+
+    /** Checks the state after a step, and the responses of its requests. */
+    synchronized void ended(List<Exchange> exchanges) {
+        Map<String, String> stored = node.versions();
+        Stream.concat(stored.keySet().stream(), keys.keySet().stream()).forEach(key -> reconcile(key, stored.get(key)));
+        open.clear();
+        for (Exchange each : exchanges) {
+            new ResponseRules(each, retries).check();
+            limits.check(each);
+            moves.ended(each, keys);
+        }
+    }
+
+    private void set(String key, Value value) {
+        keys = new TreeMap<>(keys);
+        keys.compute(key, (_, _) -> value);
+        open.forEach(each -> each.states.add(keys));
+    }
+}

@@ -1,0 +1,73 @@
+package io.kadmos.model;
+
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.CopyService;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.policy.Policy;
+import io.kadmos.service.value.FolderMarker;
+
+/**
+ * Mistakes that the model must find. Each method replaces the one of the same name that {@link ModelMutantsIT} lists,
+ * and takes its receiver first.
+ */
+public final class Mutations {
+
+    private Mutations() {}
+
+    /** No transfer sees that another one is unfinished. */
+    public static Optional<FolderMarker> parse(String contentType) {
+        return Optional.empty();
+    }
+
+    public static boolean overwrites(CopyService.Transfer transfer) {
+        return true;
+    }
+
+    /** A move deletes a source that has changed, and a transfer takes a destination that another one owns. */
+    public static WriteOptions ifUnchanged(Optional<Version> read) {
+        return WriteOptions.NONE;
+    }
+
+    public static boolean hasCacheExpiry(String stored) {
+        return false;
+    }
+
+    /** Locks have no limit. */
+    public static long limitBytes(Policy policy) {
+        return 0;
+    }
+
+    /** A value that has lost a chunk can never be archived. */
+    public static boolean isMissingChunk(Problem problem) {
+        return false;
+    }
+
+    /** A revocation does not stop an open request. */
+    public static Runnable permission(Requester requester) {
+        return () -> {};
+    }
+
+    /** A history has no size limit. */
+    public static long maxBytes(Policy.History history) {
+        return 0;
+    }
+
+    /** A write that changed nothing is logged as applied. */
+    public static int replicas(Written written) {
+        return 1;
+    }
+
+    /** Returns the first of some seeds that breaks a rule, with that rule; the text is empty if none does. */
+    public static String firstViolation(long first, int count) {
+        try (Search search = new Search()) {
+            return LongStream.range(first, first + count).mapToObj(search::run).flatMap(Optional::stream)
+                    .map(failure -> failure.seed() + " " + failure.violation().rule()).findFirst().orElse("");
+        }
+    }
+}

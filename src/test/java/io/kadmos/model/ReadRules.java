@@ -1,0 +1,108 @@
+package io.kadmos.model;
+
+import static io.kadmos.model.Violation.require;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.Request.Kind;
+
+/** Checks that reads, listings and exports show what the model has, and only what their token may read. */
+record ReadRules(Exchange exchange) {
+
+    private static final Pattern HREF = Pattern.compile("<D:href>/(?:kv|dav)/([^<]*)</D:href>");
+
+    void check() {
+        Request request = exchange.request;
+        String key = request.key();
+        if (request.kind() == Kind.GET || request.kind() == Kind.HEAD) {
+            if (!(request.isDav() && key.endsWith("/"))) {
+                checkValue(key, exchange.status(),
+                        request.kind() == Kind.GET && exchange.hasSucceeded() ? exchange.response.join().body() : null);
+            }
+        } else if (request.kind() == Kind.LIST && exchange.hasSucceeded()) {
+            checkListing(key, JsonMapper.shared().readTree(exchange.response.join().body()).path("keys").valueStream()
+                    .map(entry -> entry.path("key").asString()).collect(Collectors.toSet()), _ -> true);
+        } else if (request.kind() == Kind.PROPFIND && exchange.status() == 207 && key.endsWith("/")) {
+            checkListing(key, HREF.matcher(exchange.response.join().body()).results().map(href -> href.group(1))
+                    .filter(name -> !name.endsWith("/")).collect(Collectors.toSet()),
+                    name -> name.length() > key.length() && name.indexOf('/', key.length()) < 0);
+        }
+    }
+
+    /** The content is null if the response does not have it as text. */
+    void checkValue(String key, int status, String content) {
+        require(switch (status) {
+            case 200 -> mayRead(key) && exchange.valuesOf(key)
+                    .anyMatch(value -> content == null || value.content().equals(content));
+            case 404 -> exchange.wasAbsent(key);
+            case 401, 403 -> !mustRead(key);
+            case 413 -> exchange.valuesOf(key).anyMatch(value -> value.content().length() > Generator.SMALL);
+            // Exception: a lost chunk gives an error.
+            default -> exchange.hasMetFault || !mustRead(key)
+                    || exchange.valuesOf(key).anyMatch(value -> value.origin().isLost());
+        }, "an acknowledged value is readable", key + " in " + exchange);
+    }
+
+    private void checkListing(String prefix, Set<String> listed, Predicate<String> isInScope) {
+        listed.forEach(key -> require(mayRead(key) && exchange.valuesOf(key).findAny().isPresent(),
+                "a listing has only keys that exist and may be read", key + " in " + exchange));
+        Exchange.inside(exchange.atStart(), prefix).keySet().stream().filter(isInScope)
+                .filter(key -> !exchange.wasAbsent(key) && exchange.tokens.getFirst().allow(token(), "read", key))
+                .forEach(key -> require(listed.contains(key), "a listing is complete", key + " in " + exchange));
+    }
+
+    /** Checks a successful export, and returns its values. */
+    static Map<String, Value> exported(Exchange exchange) {
+        Map<String, Value> values = new HashMap<>();
+        List<JsonNode> lines = exchange.response.join().body().lines().map(JsonMapper.shared()::readTree).toList();
+        for (int i = 0; i < lines.size(); i++) {
+            JsonNode line = lines.get(i);
+            StringBuilder content = new StringBuilder(decode(line.path("value")));
+            while (i + 1 < lines.size() && lines.get(i + 1).has("chunk")) {
+                content.append(decode(lines.get(++i).path("chunk")));
+            }
+            if (line.has("key") && !lines.get(i + 1).has("aborted")) {
+                String key = line.path("key").asString();
+                values.put(key, exchange.valuesOf(key)
+                        .filter(value -> line.path("etag").asString().contains(value.version())
+                                && value.content().contentEquals(content))
+                        .findFirst().orElseThrow(() -> new Violation("a backup has only stored values", key)));
+            }
+        }
+        // Exception: a backup omits what a cache may evict, and a partial one what has lost a chunk.
+        Exchange.inside(exchange.atStart(), exchange.request.key()).keySet()
+                .forEach(key -> require(values.containsKey(key) || exchange.wasAbsent(key) || exchange.isStopped()
+                        || exchange.valuesOf(key).anyMatch(value -> value.origin().isLost()
+                                || (value.origin().isCached() && exchange.policies.stream()
+                                        .anyMatch(file -> file.of(key).type() == Type.CACHE))),
+                        "a backup is complete", key));
+        return values;
+    }
+
+    private static String decode(JsonNode base64) {
+        return new String(Base64.getDecoder().decode(base64.asString("")), StandardCharsets.ISO_8859_1);
+    }
+
+    private boolean mayRead(String key) {
+        return exchange.tokens.stream().anyMatch(file -> file.allow(token(), "read", key));
+    }
+
+    private boolean mustRead(String key) {
+        return exchange.tokens.stream().allMatch(file -> file.allow(token(), "read", key));
+    }
+
+    private String token() {
+        return exchange.request.options().token();
+    }
+}

@@ -1,0 +1,179 @@
+package io.kadmos.model;
+
+import static io.kadmos.model.Violation.require;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Policy;
+import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.Request.Kind;
+
+/** Checks that a response is true: a success is complete, and a refusal has a cause and no effect. */
+record ResponseRules(Exchange exchange, Retries retries) {
+
+    void check() {
+        Request request = exchange.request;
+        if (exchange.isStopped()) {
+            return;
+        }
+        require(exchange.status() != 500, "no request fails unexpectedly", exchange);
+        switch (request.kind()) {
+            case GET, HEAD, LIST, PROPFIND, EXPORT -> new ReadRules(exchange).check();
+            case OPTIONS, PROPPATCH -> require(exchange.status() != 0, "only a download breaks off", exchange);
+            case IMPORT -> checkImport();
+            case BATCH -> checkBatch();
+            default -> check(request, exchange.status(), exchange.status() < 400 || exchange.status() == 423
+                    ? JsonMapper.shared().createObjectNode()
+                    : JsonMapper.shared().readTree(exchange.response.join().body()), exchange.changes);
+        }
+    }
+
+    private void checkImport() {
+        if (exchange.hasSucceeded() && !exchange.request.keepsExisting()) {
+            exchange.backup.forEach((key, value) -> require(
+                    value.expiresAt() != null || exchange.changes.stream().anyMatch(each -> each.key().equals(key)),
+                    "a 2xx means that the effect is complete", key + " in " + exchange));
+        }
+    }
+
+    private void checkBatch() {
+        if (!exchange.hasSucceeded()) {
+            require(exchange.changes.isEmpty(), "an error with not-applied has changed nothing", exchange);
+            return;
+        }
+        List<JsonNode> results = exchange.response.join().body().lines().map(JsonMapper.shared()::readTree).toList();
+        require(results.size() == exchange.request.lines().size(), "each line has a result", exchange);
+        for (int i = 0; i < results.size(); i++) {
+            Request line = exchange.request.lines().get(i);
+            JsonNode result = results.get(i);
+            if (line.kind() == Kind.GET) {
+                new ReadRules(exchange).checkValue(line.key(), result.path("status").asInt(),
+                        result.has("text") ? result.path("text").asString() : null);
+            } else {
+                check(line, result.path("status").asInt(), result,
+                        exchange.changes.stream().filter(each -> each.key().equals(line.key())).toList());
+            }
+        }
+    }
+
+    private void check(Request operation, int status, JsonNode problem, List<Change> changes) {
+        if (status == 207) {
+            // Exception: a request for a folder is not atomic.
+            require(exchange.hasMetFault || changes.stream().anyMatch(each -> !each.key().endsWith("/")),
+                    "a request that changed no file gets an error", exchange);
+        } else if (status / 100 == 2) {
+            require(isComplete(operation, changes), "a 2xx means that the effect is complete", exchange);
+        } else {
+            require(changes.isEmpty() || problem.path("outcome").asString("").equals("unknown"),
+                    "an error with not-applied has changed nothing", changes + " by " + exchange);
+            require(exchange.hasMetFault || mayRefuse(operation, status, problem),
+                    "a client that may write or delete a key can", exchange);
+        }
+    }
+
+    private boolean isComplete(Request operation, List<Change> changes) {
+        String key = operation.key();
+        if (retries.wasApplied(operation)) {
+            return true;
+        }
+        return switch (operation.kind()) {
+            case COPY, MOVE -> operation.isDav() && changes.stream()
+                    .anyMatch(each -> each.key().equals(Request.asFolder(operation.destination()))
+                            && each.after() != null) ? isFolderTransferred(operation) : isFileTransferred(operation);
+            case DELETE -> !changes.isEmpty() && (!operation.isDav() || changes.getFirst().key().equals(key)
+                    || isGone(Request.asFolder(key)));
+            case UNLOCK -> !changes.isEmpty() || exchange.wasAbsent(key);
+            case MKCOL -> !operation.isDav() || !changes.isEmpty();
+            case PUT, POST -> !changes.isEmpty() || hasBytesAlready(key, operation.body().whole());
+            default -> !changes.isEmpty();
+        };
+    }
+
+    /** Exception: the same bytes leave a write-once key unchanged, unless the value would then not be safe. */
+    private boolean hasBytesAlready(String key, String content) {
+        return policies(key).anyMatch(policy -> policy.type() == Type.WRITE_ONCE)
+                && exchange.valuesOf(key).anyMatch(value -> value.content().equals(content)
+                        && !value.origin().hasCacheExpiry() && !value.origin().isLock());
+    }
+
+    private boolean isFileTransferred(Request operation) {
+        String to = operation.isDav() ? Request.asFile(operation.destination()) : operation.destination();
+        return hasArrived(operation.key(), to) && (operation.kind() == Kind.COPY || hasChanged(operation.key()));
+    }
+
+    private boolean hasArrived(String from, String to) {
+        return hasChanged(to) || exchange.valuesOf(from).anyMatch(value -> hasBytesAlready(to, value.content()));
+    }
+
+    private boolean hasChanged(String key) {
+        return exchange.changes.stream().anyMatch(each -> each.key().equals(key));
+    }
+
+    private boolean isFolderTransferred(Request operation) {
+        String from = Request.asFolder(operation.key());
+        String to = Request.asFolder(operation.destination());
+        boolean hasCopiedAll = Exchange.inside(exchange.atStart(), from).keySet().stream().allMatch(
+                key -> hasArrived(key, to + key.substring(from.length()))
+                        || (exchange.wasAbsent(key) && !hasChanged(key)));
+        // Exception: the keys of the destination stay if an unfinished move may have brought them there.
+        boolean mayKeep = exchange.isInterleaved || exchange.atStart().values().stream()
+                .anyMatch(Value::isUnfinishedMarker);
+        boolean hasReplacedAll = mayKeep || Exchange.inside(exchange.atEnd(), to).keySet().stream()
+                .allMatch(key -> hasChanged(key) || isArchive(key)
+                        || exchange.atStart().containsKey(from + key.substring(to.length())));
+        return hasCopiedAll && hasReplacedAll && (operation.kind() == Kind.COPY || isGone(from));
+    }
+
+    private boolean isArchive(String key) {
+        return policies(key).anyMatch(policy -> policy.type() == Type.ARCHIVE);
+    }
+
+    /** Whether no value that a folder had at the start is still there. */
+    private boolean isGone(String folder) {
+        NavigableMap<String, Value> now = exchange.atEnd();
+        return Exchange.inside(exchange.atStart(), folder).entrySet().stream().noneMatch(
+                each -> now.containsKey(each.getKey())
+                        && now.get(each.getKey()).version().equals(each.getValue().version()));
+    }
+
+    /** Only the causes of a refused PUT, LOCK or DELETE under /kv/ are modelled. */
+    private boolean mayRefuse(Request operation, int status, JsonNode problem) {
+        Kind kind = operation.kind();
+        if (operation.isDav() || !(kind.isPut() || kind == Kind.LOCK || kind == Kind.DELETE)) {
+            return true;
+        }
+        String key = operation.key();
+        boolean isWrite = kind != Kind.DELETE;
+        return switch (status) {
+            case 401, 403 -> lacks(isWrite ? "write" : "delete", key) || (kind == Kind.LOCK && lacks("read", key))
+                    || (isWrite && isArchive(key));
+            case 400 -> problem.path("type").asString().endsWith("bad-ttl") && kind != Kind.LOCK
+                    && policies(key).anyMatch(policy -> policy.type() == Type.HISTORY);
+            case 409 -> isWrite && policies(key).anyMatch(policy -> policy.type() == Type.WRITE_ONCE);
+            case 412 -> exchange.states.stream().anyMatch(state -> !exchange.holds(operation, state.get(key)));
+            case 423 -> exchange.valuesOf(key)
+                    .anyMatch(value -> !value.origin().isLock() || !value.content().equals(operation.body().whole()));
+            // Exception: of two concurrent writes under a policy, one may have to be repeated. A value that has lost
+            // a chunk can be neither compared with a write-once PUT nor shown as the holder of a lock.
+            case 503, 0 -> exchange.isInterleaved || (isWrite
+                    && exchange.valuesOf(key).anyMatch(value -> value.origin().isLost())
+                    && (kind == Kind.LOCK || policies(key).anyMatch(policy -> policy.type() == Type.WRITE_ONCE)));
+            case 507 -> isWrite && LimitRules.exceedsLimit(exchange, operation);
+            default -> false;
+        };
+    }
+
+    private boolean lacks(String permission, String key) {
+        return exchange.tokens.stream()
+                .anyMatch(file -> !file.allow(exchange.request.options().token(), permission, key));
+    }
+
+    private Stream<Policy> policies(String key) {
+        return exchange.policies.stream().map(file -> file.of(key));
+    }
+}

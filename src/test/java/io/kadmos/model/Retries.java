@@ -1,0 +1,32 @@
+package io.kadmos.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.kadmos.model.Exchange.Change;
+
+/** The writes with an {@code Idempotency-Key} that have been applied. */
+final class Retries {
+
+    private static final Duration RECOGNIZED = Duration.ofMinutes(10);
+
+    private final Map<String, Instant> applied = new HashMap<>();
+
+    void applied(Exchange exchange, Change change) {
+        Request request = exchange.request;
+        String id = request.options().idempotencyKey();
+        // Exception: requests for folders ignore the header.
+        if (id != null && change.key().equals(request.kind().isTransfer() ? request.destination() : request.key())
+                && !(request.isDav() && change.key().endsWith("/"))) {
+            Instant earlier = applied.put(id, change.time());
+            Violation.require(earlier == null || earlier.plus(RECOGNIZED).isBefore(change.time()),
+                    "a retry is applied at most once", exchange);
+        }
+    }
+
+    boolean wasApplied(Request operation) {
+        return applied.containsKey(operation.options().idempotencyKey());
+    }
+}

@@ -1,0 +1,51 @@
+package io.kadmos.model;
+
+import java.time.Duration;
+
+/** One thing that happens in a run. */
+sealed interface Step {
+
+    /** What the store does to a request from one of its calls on. */
+    enum Fault {
+        NONE,
+        /** The gateway stops: this and all later calls have no effect. */
+        STOP,
+        /** This one call fails for lack of a quorum. */
+        NO_QUORUM,
+        /** This and all later writes of a value find the disk full. */
+        DISK_FULL,
+        /** The next write is applied, but its outcome is reported as unknown. */
+        UNKNOWN
+    }
+
+    /** A request whose call with this number, counted from 0, meets a fault. */
+    record Send(Request request, Fault fault, int call) implements Step {
+
+        Send(Request request) {
+            this(request, Fault.NONE, 0);
+        }
+
+        @Override
+        public String toString() {
+            return (fault == Fault.NONE ? "" : "[" + fault + " at call " + call + "] ") + request;
+        }
+    }
+
+    /** A request that pauses after some calls for another step. Two requests then alternate, unless the seed is 0. */
+    record Interleave(Send first, int calls, Step second, long seed) implements Step {
+
+        @Override
+        public String toString() {
+            return first + "\n      after " + calls + " calls, interleaved with: " + second;
+        }
+    }
+
+    record SetPolicies(PolicyFile policies) implements Step {}
+
+    record SetTokens(Tokens tokens) implements Step {}
+
+    record Pass(Duration time) implements Step {}
+
+    /** Deletes one chunk of every large value. */
+    record LoseChunk(int index) implements Step {}
+}

@@ -1,0 +1,88 @@
+package io.kadmos.model;
+
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.withSettings;
+
+import java.lang.reflect.InvocationTargetException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.mockito.invocation.InvocationOnMock;
+import org.mockito.stubbing.Answer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.Upload;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.Mutation;
+
+/** Stands between the service layer and the node, and passes each read, listing and write on as a {@link Call}. */
+final class StoreGate {
+
+    /** The request for which a thread works, which the threads that it starts inherit. */
+    static final InheritableThreadLocal<Exchange> OWNER = new InheritableThreadLocal<>();
+
+    private static final List<String> READS = List.of("get", "getFromCache");
+
+    private final Function<CompletableFuture<?>, Object> await;
+    private volatile Consumer<Call> receiver = call -> call.result().complete(call.run().get());
+
+    /**
+     * A call that has not reached the node yet.
+     *
+     * @param owner null for the node's own work
+     * @param written null unless the call is a write
+     */
+    record Call(Exchange owner, String written, boolean isDelete, Supplier<Object> run,
+            CompletableFuture<Object> result) {}
+
+    StoreGate(Function<CompletableFuture<?>, Object> await) {
+        this.await = await;
+    }
+
+    void passCallsTo(Consumer<Call> next) {
+        receiver = next;
+    }
+
+    Node around(Node real) {
+        return proxy(Node.class, invocation -> {
+            String name = invocation.getMethod().getName();
+            if (name.equals("write")) {
+                return hold(real, invocation, invocation.<Key>getArgument(0).text(),
+                        invocation.<Mutation>getArgument(1).effect() instanceof Mutation.Effect.Delete);
+            }
+            if (READS.contains(name) || (name.equals("list") && invocation.getArgument(0) instanceof KeyRanges)) {
+                return hold(real, invocation, null, false);
+            }
+            Object result = invoke(real, invocation);
+            return result instanceof Upload upload ? around(upload, invocation.getArgument(0)) : result;
+        });
+    }
+
+    private Upload around(Upload real, Key key) {
+        return proxy(Upload.class, invocation -> invocation.getMethod().getName().equals("commit")
+                ? hold(real, invocation, key.text(), false)
+                : invoke(real, invocation));
+    }
+
+    private CompletableFuture<Object> hold(Object real, InvocationOnMock invocation, String written, boolean isDelete) {
+        Call call = new Call(OWNER.get(), written, isDelete,
+                () -> await.apply((CompletableFuture<?>) invoke(real, invocation)), new CompletableFuture<>());
+        receiver.accept(call);
+        return call.result();
+    }
+
+    private static <T> T proxy(Class<T> type, Answer<Object> answer) {
+        return mock(type, withSettings().stubOnly().defaultAnswer(answer));
+    }
+
+    private static Object invoke(Object real, InvocationOnMock invocation) {
+        try {
+            return invocation.getMethod().invoke(real, invocation.getArguments());
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.kadmos.model;
+
+import java.net.http.HttpRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.model.Request.Kind;
+
+/**
+ * Turns a request of the model into HTTP.
+ *
+ * @param run makes the idempotency keys of this run differ from those of earlier runs on the same node
+ * @param backup the latest export
+ */
+record Wire(Exchange exchange, String run, String backup) {
+
+    private static final String PROPERTIES = "<propertyupdate xmlns='DAV:'><set><prop><c xmlns='x'>1</c></prop></set>"
+            + "</propertyupdate>";
+
+    String target() {
+        Request request = exchange.request;
+        List<String> query = new ArrayList<>(switch (request.kind()) {
+            case ADD -> List.of("add=1");
+            case APPEND -> List.of("append");
+            case TOUCH -> List.of("touch");
+            case LIST -> List.of("prefix=" + request.key(), "limit=1000");
+            case EXPORT -> List.of("prefix=" + request.key(), "partial");
+            case IMPORT -> List.of("existing=" + (request.keepsExisting() ? "keep" : "replace"));
+            default -> List.<String>of();
+        });
+        if (request.options().ttl() != null) {
+            query.add("ttl=" + request.options().ttl().toSeconds());
+        }
+        return switch (request.kind()) {
+            case EXPORT -> "/cluster/export";
+            case IMPORT -> "/cluster/import";
+            case LIST, BATCH -> "/kv/";
+            default -> request.route() + request.key();
+        } + (query.isEmpty() ? "" : "?" + String.join("&", query));
+    }
+
+    HttpRequest.Builder request() {
+        Request request = exchange.request;
+        HttpRequest.Builder http = HttpRequest.newBuilder()
+                .method(method(request.kind()), HttpRequest.BodyPublishers.ofString(body(request)))
+                .header("Authorization", "Bearer the-token-of-" + request.options().token());
+        conditions(request, "If-Match", "If-None-Match", "Idempotency-Key").forEach(http::header);
+        return switch (request.kind()) {
+            case COPY, MOVE -> http.header("Destination", request.route() + request.destination()).header("Overwrite",
+                    request.keepsExisting() ? "F" : "T");
+            case PATCH -> http.header("Content-Type", "application/merge-patch+json");
+            case BATCH -> http.header("Content-Type", "application/x-ndjson");
+            case PROPFIND -> http.header("Depth", "1");
+            case PUT -> request.isDav() ? http.header("X-OC-Mtime", "86400") : http;
+            default -> http;
+        };
+    }
+
+    static String method(Kind kind) {
+        return switch (kind) {
+            case LIST, EXPORT -> "GET";
+            case ADD, APPEND, TOUCH, BATCH, IMPORT -> "POST";
+            default -> kind.name();
+        };
+    }
+
+    private Map<String, String> conditions(Request request, String ifMatch, String ifNoneMatch, String retry) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        switch (request.options().condition()) {
+            case ABSENT -> fields.put(ifNoneMatch, "*");
+            case CURRENT, STALE -> fields.put(ifMatch, exchange.versionFor(request));
+            case NONE -> {}
+        }
+        if (request.options().idempotencyKey() != null) {
+            fields.put(retry, run + "-" + request.options().idempotencyKey());
+        }
+        return fields;
+    }
+
+    private String body(Request request) {
+        return switch (request.kind()) {
+            case BATCH -> request.lines().stream().map(this::line).collect(Collectors.joining("\n"));
+            case IMPORT -> backup;
+            case PROPPATCH -> PROPERTIES;
+            default -> request.body() == null ? "" : request.body().whole();
+        };
+    }
+
+    private String line(Request line) {
+        Map<String, String> fields = conditions(line, "ifMatch", "ifNoneMatch", "idempotencyKey");
+        fields.put(line.kind().name().toLowerCase(Locale.ROOT), line.key());
+        if (line.body() != null) {
+            fields.put("text", line.body().whole());
+        }
+        if (line.options().ttl() != null) {
+            fields.put("ttl", line.options().ttl().toSeconds() + "s");
+        }
+        return JsonMapper.shared().writeValueAsString(fields);
+    }
+}
