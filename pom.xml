@@ -33,7 +33,7 @@
         <vertx.version>5.2.5</vertx.version>
         <!-- Newer than the version that Spring Boot manages; no Spring Boot component uses it here. -->
         <opentelemetry.version>1.69.1</opentelemetry.version>
-        <rocksdb.version>11.8.1</rocksdb.version>
+        <rocksdb.version>11.14.0</rocksdb.version>
         <conscrypt.version>2.10.0</conscrypt.version>
 
         <nimbus.version>10.11.1</nimbus.version>
@@ -43,17 +43,17 @@
 
         <playwright.version>1.62.0</playwright.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
-        <archunit.version>1.5.0</archunit.version>
-        <jimfs.version>1.3.1</jimfs.version>
+        <archunit.version>1.5.1</archunit.version>
+        <jimfs.version>1.3.2</jimfs.version>
         <helm-java.version>0.0.21</helm-java.version>
-        <kubernetes-client.version>27.0.0</kubernetes-client.version>
+        <kubernetes-client.version>27.0.1</kubernetes-client.version>
 
-        <license-plugin.version>2.7.1</license-plugin.version>
-        <exec-plugin.version>3.6.4</exec-plugin.version>
+        <license-plugin.version>2.9.0</license-plugin.version>
+        <exec-plugin.version>3.8.0</exec-plugin.version>
         <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
         <error-prone.version>2.52.0</error-prone.version>
         <nullaway.version>0.14.3</nullaway.version>
-        <spotless.version>3.11.0</spotless.version>
+        <spotless.version>3.12.0</spotless.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
         <!-- The last Checkstyle that runs on Java 17, which Maven itself may be using; later versions require 21. -->
         <checkstyle.version>12.3.1</checkstyle.version>
@@ -684,7 +684,7 @@
         <profile>
             <id>mutation</id>
             <properties>
-                <pitest.version>1.30.0</pitest.version>
+                <pitest.version>1.30.2</pitest.version>
                 <pitest-junit5.version>1.2.3</pitest-junit5.version>
                 <mutated>io.kadmos.dht.register.*,io.kadmos.dht.slot.*,io.kadmos.dht.storage.*,io.kadmos.dht.record.*</mutated>
                 <noticed.by>io.kadmos.dht.*Test</noticed.by>

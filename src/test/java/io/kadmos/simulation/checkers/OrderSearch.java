@@ -140,7 +140,7 @@ final class OrderSearch {
         List<Entry> choices = new ArrayList<>();
         for (Entry at = head.next; at != null && at.end != null; at = at.next) {
             if (isNoWrite(at.attempt) && state.equals(model.step(state, at.attempt))) {
-                return List.of(at);
+                return new ArrayList<>(List.of(at));
             }
             if (alike[at.index] == NONE || taken.get(alike[at.index])) {
                 choices.add(at);
