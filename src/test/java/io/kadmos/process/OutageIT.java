@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,11 @@ final class OutageIT {
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Process> commands = new ArrayList<>();
 
+    @BeforeEach
+    void define() {
+        cluster = new ProcessCluster(directory, List.of("a", "b", "c"), ProcessCluster.LONG_DEADLINE);
+    }
+
     @AfterEach
     void stop() {
         commands.forEach(Process::destroyForcibly);
@@ -43,7 +49,6 @@ final class OutageIT {
 
     @Test
     void endsWatchesOnlyOnANodeWithoutAQuorum() throws Exception {
-        cluster = new ProcessCluster(directory, List.of("a", "b", "c"), ProcessCluster.LONG_DEADLINE);
         cluster.form();
         ProcessNode a = cluster.node("a");
         Command watch = start(List.of(a, cluster.node("b")), "watch", "--retry-for=300");
@@ -74,7 +79,6 @@ final class OutageIT {
 
     @Test
     void theAdviceOfStatusEndsEachOutage() throws Exception {
-        cluster = new ProcessCluster(directory, List.of("a", "b", "c"), ProcessCluster.LONG_DEADLINE);
         List.of("a", "b", "c").forEach(name -> cluster.addInitialMember(name, ProcessCluster.SECRET));
         completesTheBootstrap();
         startsTheNodesThatAreDown();
