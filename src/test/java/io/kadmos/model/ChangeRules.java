@@ -184,9 +184,11 @@ record ChangeRules(Exchange exchange, Change change) {
         String key = change.key();
         if (isNamed(operation, operation.key())) {
             String copy = counterpart(operation, operation.key(), operation.destination());
-            require(operation.kind() == Kind.MOVE && change.after() == null && change.before() != null
-                    && exchange.changes.stream().anyMatch(each -> each.key().equals(copy) && each.after() != null
-                            && each.after().content().equals(change.before().content())),
+            boolean hasArrived = change.before() != null && Stream
+                    .concat(exchange.changes.stream().filter(each -> each.key().equals(copy)).map(Change::after),
+                            key.endsWith("/") && operation.isDav() ? exchange.valuesOf(copy) : Stream.of())
+                    .anyMatch(each -> each != null && each.content().equals(change.before().content()));
+            require(operation.kind() == Kind.MOVE && change.after() == null && hasArrived,
                     "a move deletes only what it has copied", this);
             return null;
         }

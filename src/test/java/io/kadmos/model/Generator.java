@@ -2,8 +2,11 @@ package io.kadmos.model;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,7 +29,8 @@ final class Generator {
     static final int SMALL = 1 << 20;
 
     private static final int STEPS = 30;
-    private static final List<String> TOPS = List.of("a/", "b/", "c/");
+    private static final int MAX_KEY = 500;
+    private static final List<String> TOPS = List.of("a/", "b/", "c/", "d/");
     private static final List<String> TOKENS = List.of("one", "two");
 
     private final SplittableRandom random;
@@ -35,6 +39,7 @@ final class Generator {
     private final List<String> names;
     private final List<Fault> faults;
     private final List<Request> earlier = new ArrayList<>();
+    private final SortedSet<String> keys = new TreeSet<>();
     private final double ofDav;
     private final double ofOptions;
     private final double ofTokens;
@@ -45,20 +50,20 @@ final class Generator {
 
     Generator(long seed) {
         random = new SplittableRandom(seed);
-        Stream.of(Kind.values()).filter(_ -> chance(0.25)).forEach(kinds::add);
-        for (Kind usual : List.of(Kind.PUT, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND)) {
-            IntStream.range(0, random.nextInt(3) * random.nextInt(4)).forEach(_ -> kinds.add(usual));
-        }
+        Stream.of(Kind.values()).filter(_ -> chance(0.12)).forEach(kinds::add);
+        List<Kind> writes = List.of(Kind.PUT, Kind.MOVE, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND, Kind.DELETE);
+        IntStream.range(0, 1 + random.nextInt(3)).mapToObj(_ -> pick(writes))
+                .forEach(kind -> kinds.addAll(Collections.nCopies(3, kind)));
         kinds.add(Kind.PUT);
-        sizes = Stream.of(0, 0, 0, 300, 300, 1_500, chance(0.3) ? 150_000 : 0, chance(0.1) ? SMALL + 50_000 : 300)
-                .toList();
+        int large = chance(0.1) ? SMALL + 50_000 : 0;
+        sizes = List.of(0, pick(List.of(0, 300, 1_500)), pick(List.of(0, 300, 300, 1_500, 150_000, 300_000)), large);
         names = chance(0.15) ? List.of("x", "y", "k".repeat(490)) : List.of("x", "y", "z");
         faults = Stream.of(Fault.STOP, Fault.STOP, Fault.DISK_FULL, Fault.DISK_FULL,
                 chance(0.3) ? Fault.NO_QUORUM : Fault.STOP, chance(0.3) ? Fault.UNKNOWN : Fault.STOP).toList();
-        ofDav = pick(List.of(0.0, 0.5, 0.9));
+        ofDav = pick(List.of(0.0, 0.5, 1.0, 1.0));
         ofOptions = pick(List.of(0.0, 0.1, 0.3));
         ofTokens = pick(List.of(0.0, 0.0, 0.5));
-        ofFaults = pick(List.of(0.0, 0.1, 0.4));
+        ofFaults = pick(List.of(0.0, 0.1, 0.5));
         ofInterleaving = pick(List.of(0.0, 0.1, 0.5));
         ofPolicies = pick(List.of(0.0, 0.05, 0.2));
     }
@@ -68,15 +73,41 @@ final class Generator {
         if (chance(0.7)) {
             steps.add(new Step.SetPolicies(policies()));
         }
-        steps.add(new Step.Send(batch(2 + random.nextInt(8), List.of(Kind.PUT), Options.NONE)));
         while (steps.size() < STEPS) {
-            steps.add(chance(ofInterleaving)
-                    ? new Step.Interleave(send(request()), random.nextInt(1 << random.nextInt(5)),
-                            chance(0.7) ? send(chance(0.7) ? varied(earlier.getLast()) : request()) : fileChange(),
-                            chance(0.5) ? 0 : random.nextLong())
-                    : step());
+            if (keys.size() < 3) {
+                steps.add(new Step.Send(noted(batch(2 + random.nextInt(8), List.of(Kind.PUT), Options.NONE))));
+            }
+            steps.add(chance(ofInterleaving) ? interleaved(request()) : step());
         }
         return steps;
+    }
+
+    private Step interleaved(Request first) {
+        Step second = chance(0.7) ? send(noted(chance(0.7) ? varied(first) : request(pick(kinds)))) : fileChange();
+        return new Step.Interleave(send(first), call(first) / 2, second, chance(0.5) ? 0 : random.nextLong());
+    }
+
+    /** The number of a call that the request is likely to make. */
+    private int call(Request request) {
+        return random.nextInt(request.isDav() && request.kind() != Kind.PUT ? 30 : 1 << random.nextInt(3));
+    }
+
+    /** Guesses which keys exist after a request. */
+    private Request noted(Request request) {
+        for (Request each : request.operations()) {
+            List<String> named = keys.stream().filter(key -> each.isDav() ? key.startsWith(each.key()) : key.equals(each.key()))
+                    .toList();
+            if (each.kind() == Kind.DELETE || each.kind() == Kind.MOVE) {
+                named.forEach(keys::remove);
+            }
+            if (each.kind().isTransfer()) {
+                named.forEach(key -> keys.add(each.destination() + key.substring(each.key().length())));
+            } else if (each.kind().isPut() || each.kind() == Kind.LOCK) {
+                keys.add(each.key());
+            }
+        }
+        keys.removeIf(key -> key.length() > MAX_KEY || key.contains("//"));
+        return request;
     }
 
     private Step step() {
@@ -96,7 +127,7 @@ final class Generator {
 
     private Step.Send send(Request request) {
         return chance(ofFaults)
-                ? new Step.Send(request, pick(faults), random.nextInt(1 << random.nextInt(request.isDav() ? 7 : 3)))
+                ? new Step.Send(request, pick(faults), call(request))
                 : new Step.Send(request);
     }
 
@@ -105,7 +136,7 @@ final class Generator {
                 ? varied(chance(0.6) ? earlier.getLast() : pick(earlier))
                 : request(pick(kinds));
         earlier.add(request);
-        return request;
+        return noted(request);
     }
 
     /** The same request, or one that shares a name with it. */
@@ -121,7 +152,7 @@ final class Generator {
         }
         String from = request.key();
         String to = request.destination();
-        String other = from.endsWith("/") ? folder() : name();
+        String other = apart(to, from.endsWith("/"), true);
         Options options = request.options();
         return (switch (random.nextInt(5)) {
             case 0, 1 -> from.equals(Request.NEWEST_COPY) ? request : request.between(to, from);
@@ -140,18 +171,19 @@ final class Generator {
         String key = switch (kind) {
             case LIST, EXPORT -> chance(0.6) ? "" : folder();
             case BATCH, IMPORT -> "";
-            case GET, DELETE, COPY, MOVE -> chance(0.04) ? pick(List.of(Request.NEWEST_COPY, "h/")) : name(isFolder);
-            default -> name(isFolder);
+            case GET, DELETE, COPY, MOVE -> chance(0.04) ? pick(List.of(Request.NEWEST_COPY, "h/")) : name(isFolder, true);
+            default -> name(isFolder, chance(0.5));
         };
         return kind == Kind.BATCH
                 ? batch(1 + random.nextInt(4), List.of(Kind.PUT, Kind.PUT, Kind.GET, Kind.DELETE), options)
-                : new Request(kind, isDav, key, kind.isTransfer() ? name(isFolder != chance(0.05)) : null, body(kind),
+                : new Request(kind, isDav, key, kind.isTransfer() ? apart(key, isFolder != chance(0.05), false) : null, body(kind),
                         options, (kind.isTransfer() || kind == Kind.IMPORT) && chance(0.3), List.of());
     }
 
     /** The lines have different keys, so that each change belongs to one line. */
     private Request batch(int count, List<Kind> ofLines, Options options) {
-        List<Request> lines = Stream.generate(this::name).limit(count).distinct().map(key -> {
+        String near = pick(TOPS);
+        List<Request> lines = Stream.generate(() -> chance(0.5) ? name() : near + name().substring(near.length())).limit(count).distinct().map(key -> {
             Kind kind = pick(ofLines);
             Options own = options(kind, false);
             Text body = kind == Kind.PUT ? text(pick(sizes.subList(0, sizes.size() - 1))) : null;
@@ -177,7 +209,7 @@ final class Generator {
             case PUT, POST -> chance(0.2) ? new Text(pick(List.of("7", "{\"n\":0}")), 0) : text(pick(sizes));
             case APPEND -> text(pick(sizes.subList(0, sizes.size() - 1)));
             case PATCH -> new Text("{\"n\":" + counter++ + "}", 0);
-            case LOCK -> new Text(pick(TOKENS), chance(0.5) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
+            case LOCK -> new Text(pick(TOKENS), chance(0.3) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
             case UNLOCK -> chance(0.3) ? null : new Text(pick(TOKENS), 0);
             default -> null;
         };
@@ -187,11 +219,19 @@ final class Generator {
         return new Text("v" + counter++, size);
     }
 
-    private String name(boolean isFolder) {
-        if (!isFolder) {
-            return name();
+    /** A name that is rarely the other one, or inside or above it. */
+    private String apart(String other, boolean isFolder, boolean prefersExisting) {
+        return Stream.generate(() -> name(isFolder, prefersExisting)).limit(3)
+                .filter(name -> !name.startsWith(other) && !other.startsWith(name)).findFirst().orElse(other);
+    }
+
+    private String name(boolean isFolder, boolean prefersExisting) {
+        String key = prefersExisting && !keys.isEmpty() && chance(0.9) ? pick(List.copyOf(keys)) : name();
+        if (!isFolder || key.indexOf('/') < 0) {
+            return key;
         }
-        return chance(0.15) ? Request.asFile(folder()) : folder();
+        String folder = key.substring(0, 1 + (chance(0.6) ? key.indexOf('/') : key.lastIndexOf('/')));
+        return chance(0.1) ? Request.asFile(folder) : folder;
     }
 
     private String name() {

@@ -26,7 +26,8 @@ record ReadRules(Exchange exchange) {
         Request request = exchange.request;
         String key = request.key();
         if (request.kind() == Kind.GET || request.kind() == Kind.HEAD) {
-            if (!(request.isDav() && key.endsWith("/"))) {
+            boolean isFolder = key.endsWith("/") || (request.kind() == Kind.HEAD && exchange.wasAbsent(key));
+            if (!(request.isDav() && isFolder)) {
                 checkValue(key, exchange.status(),
                         request.kind() == Kind.GET && exchange.hasSucceeded() ? exchange.response.join().body() : null);
             }
