@@ -27,6 +27,7 @@ public final class Components {
             http.admin.ClusterController
             http.admin.ClusterRequests
             http.admin.DamageController
+            http.admin.FilesController
             http.admin.IntrospectionController
             http.admin.RecentStatus
             http.admin.RecoveryController

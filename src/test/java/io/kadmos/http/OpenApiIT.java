@@ -264,6 +264,7 @@ final class OpenApiIT {
             happens(new Call("put", KEY, "/kv/once/a", "one", 201), gateway);
             happens(new Call("put", KEY, "/kv/once/a", "two", 409), gateway);
             happens(Call.get("/cluster/usage", "", 200), gateway);
+            happens(Call.get("/cluster/files", "", 200), gateway);
         }
     }
 
