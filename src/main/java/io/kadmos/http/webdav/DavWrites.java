@@ -5,7 +5,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.http.HttpStatus;
@@ -24,6 +23,7 @@ import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.RequestBody;
 import io.kadmos.http.common.RequestHeaders;
+import io.kadmos.http.common.SharedPool;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Clients;
 import io.kadmos.http.problem.ProxyPrefix;
@@ -49,7 +49,7 @@ final class DavWrites {
     private final FolderService folders;
     private final KeyPath paths;
     private final BodyReader bodies;
-    private final Semaphore running = new Semaphore(MAX_FOLDER_REQUESTS);
+    private final SharedPool running = new SharedPool();
 
     DavWrites(FolderService folders, KeyPath paths, BodyReader bodies) {
         this.folders = folders;
@@ -204,18 +204,16 @@ final class DavWrites {
 
     private void onFolder(Exchange exchange, Key folder, int status, FolderWork work) throws IOException {
         RequestAudit.name(exchange.request(), folder);
-        if (!running.tryAcquire()) {
-            throw new Problem(Kind.NOT_APPLIED, "this node is already working on " + MAX_FOLDER_REQUESTS + " folders")
-                    .withHeader("Retry-After", "1").with("retryable", true);
-        }
+        SharedPool.Claim place = running.enter(exchange.request(), MAX_FOLDER_REQUESTS,
+                () -> new Problem(Kind.NOT_APPLIED, "this node is already working on " + MAX_FOLDER_REQUESTS
+                        + " folders").withHeader("Retry-After", "1").with("retryable", true));
         FolderService.Result result;
-        try {
+        try (place) {
             ServedConnection.markStream(exchange.request(), true);
             ServedConnection.markWaiting(exchange.request());
             RequestAudit.started(exchange.request());
             result = work.run(exchange.requester().detached(null));
         } finally {
-            running.release();
             ServedConnection.markStream(exchange.request(), false);
         }
         List<Failure> failures = result.failures();
