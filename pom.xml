@@ -45,6 +45,7 @@
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <archunit.version>1.5.1</archunit.version>
         <jimfs.version>1.3.2</jimfs.version>
+        <sardine.version>5.13</sardine.version>
         <helm-java.version>0.0.21</helm-java.version>
         <kubernetes-client.version>27.0.1</kubernetes-client.version>
 
@@ -195,6 +196,13 @@
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit-junit5</artifactId>
             <version>${archunit.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <!-- A WebDAV client. -->
+        <dependency>
+            <groupId>com.github.lookfirst</groupId>
+            <artifactId>sardine</artifactId>
+            <version>${sardine.version}</version>
             <scope>test</scope>
         </dependency>
         <!-- An in-memory file system with Windows semantics. -->
