@@ -47,7 +47,8 @@ public final class Outcomes {
             case NOT_JOINED -> "this node has not joined its cluster yet";
             case OVERLOADED -> "too many operations are queued for this key or on this node";
             case NO_MEMORY -> "this node's memory budget for client data is exhausted; smaller requests still work";
-            case STORAGE_FULL -> "the replicas have too little free disk space; delete keys or add disk space";
+            case STORAGE_FULL -> "the replicas have too little free disk space or too few inodes; delete keys, add"
+                    + " disk space, or raise kadmos.storage.high-watermark if other files fill the volume";
             case CLOCK_SKEW ->
                 "this node rejects writes with a TTL while its clock is skewed or no other node has confirmed the time";
             case UPLOAD_CLOSED -> "the upload was interrupted for too long; send the value again";
