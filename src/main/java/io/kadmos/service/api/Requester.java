@@ -28,6 +28,11 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
         this(principal, trace, progress, audit, () -> {});
     }
 
+    /** Equal for the requests of one token or identity. */
+    public String client() {
+        return principal.token().identities().toString();
+    }
+
     /** The same client, for work on other threads, which must not touch its connection. */
     public Requester detached(@Nullable RequestTrace ofWork) {
         return new Requester(principal, ofWork, () -> {}, audit, permission);

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -15,7 +17,8 @@ import io.kadmos.problem.Problem.Kind;
 /**
  * The memory of uploads and downloads, counted in chunks, so that they cannot starve other requests. A stream waits for
  * its first chunk, because build tools send bursts and rarely retry, and never lacks memory afterwards. Uploads cannot
- * take the last chunks, so stalled uploads block no download. Thread-safe.
+ * take the last chunks, so stalled uploads block no download. Some more are kept for the first stream of each client,
+ * so that one token cannot block the others. Thread-safe.
  */
 public final class ChunkBudget {
 
@@ -36,15 +39,18 @@ public final class ChunkBudget {
     private volatile long yieldsUntilNanos = System.nanoTime();
     private final Semaphore shared;
     private final Semaphore ofDownloads;
+    private final Semaphore ofFirstStreams;
+    private final Map<String, Integer> streamsByClient = new ConcurrentHashMap<>();
     private final WaitQueue uploads = new WaitQueue(Integer.MAX_VALUE, ChronoUnit.YEARS.getDuration(), MAX_WAIT);
     private final WaitQueue downloads = new WaitQueue(Integer.MAX_VALUE, ChronoUnit.YEARS.getDuration(), MAX_WAIT);
 
-    /** Downloads may hold an eighth more than {@code maxChunks}. */
+    /** Downloads may hold an eighth more than {@code maxChunks}, and so may the first streams of further clients. */
     public ChunkBudget(int maxChunks) {
         this.maxChunks = maxChunks;
         this.writes = new Semaphore(Math.max(MAX_WINDOW, maxChunks / SHARE_OF_WRITES), true);
         this.shared = new Semaphore(maxChunks);
         this.ofDownloads = new Semaphore(Math.max(1, maxChunks / SHARE_OF_DOWNLOADS));
+        this.ofFirstStreams = new Semaphore(Math.max(1, maxChunks / SHARE_OF_DOWNLOADS));
     }
 
     /** The number of shared chunks for which streams hold memory now. */
@@ -53,10 +59,12 @@ public final class ChunkBudget {
     }
 
     /** Waits for the memory of one chunk. @throws Problem if none becomes available */
-    public <T> Window<T> admit(boolean isDownload) {
-        Window<T> window = new Window<>();
-        if (!(isDownload ? downloads : uploads)
+    public <T> Window<T> admit(String client, boolean isDownload) {
+        Window<T> window = new Window<>(client);
+        boolean isFirst = streamsByClient.merge(client, 1, Integer::sum) == 1;
+        if (!(isFirst && (window.take(shared) || window.take(ofFirstStreams))) && !(isDownload ? downloads : uploads)
                 .await(() -> window.take(shared) || (isDownload && window.take(ofDownloads)))) {
+            window.close();
             throw new Problem(Kind.NOT_APPLIED, "this node's heap allows " + maxChunks + " concurrent transfers of"
                     + " large values, and none has ended within " + MAX_WAIT.toSeconds() + " seconds")
                     .withHeader("Retry-After", "1").with("retryable", true);
@@ -92,6 +100,12 @@ public final class ChunkBudget {
 
         private final Deque<CompletableFuture<T>> chunks = new ArrayDeque<>();
         private final Deque<Semaphore> held = new ArrayDeque<>();
+
+        private final String client;
+
+        private Window(String client) {
+            this.client = client;
+        }
 
         private boolean take(Semaphore pool) {
             return pool.tryAcquire() && held.add(pool);
@@ -131,6 +145,7 @@ public final class ChunkBudget {
         /** Releases the memory once the node has finished with the remaining chunks. */
         @Override
         public void close() {
+            streamsByClient.computeIfPresent(client, (_, count) -> count > 1 ? count - 1 : null);
             var _ = CompletableFuture.allOf(chunks.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((_, _) -> keep(0));
         }

@@ -234,7 +234,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
 
     private <T> Window<T> admit(Requester requester, boolean isDownload) {
         requester.progress().run();
-        Window<T> window = memory.admit(isDownload);
+        Window<T> window = memory.admit(requester.client(), isDownload);
         requester.progress().run();
         return window;
     }

@@ -22,8 +22,8 @@ final class ChunkBudgetTest {
 
     @Test
     void admitsADownloadWhileStalledUploadsHoldAllTheirMemory() {
-        List<ChunkBudget.Window<String>> uploads = Stream.generate(() -> budget.<String>admit(false)).limit(8).toList();
-        try (ChunkBudget.Window<String> download = budget.admit(true)) {
+        List<ChunkBudget.Window<String>> uploads = Stream.generate(() -> budget.<String>admit("a", false)).limit(8).toList();
+        try (ChunkBudget.Window<String> download = budget.admit("a", true)) {
             assertThat(fill(download)).isEqualTo(1);
         }
         uploads.forEach(ChunkBudget.Window::close);
@@ -31,9 +31,20 @@ final class ChunkBudgetTest {
     }
 
     @Test
+    void admitsAnUploadOfAnotherClientWhileOneClientHoldsAllMemory() {
+        List<ChunkBudget.Window<String>> held = Stream.generate(() -> budget.<String>admit("a", false)).limit(8).toList();
+        for (int i = 0; i < 2; i++) {
+            try (ChunkBudget.Window<String> upload = budget.admit("b", false)) {
+                assertThat(fill(upload)).isEqualTo(1);
+            }
+        }
+        held.forEach(ChunkBudget.Window::close);
+    }
+
+    @Test
     void aWindowGrowsOnlyWhileHalfOfTheBudgetIsFree() {
-        assertThat(fill(budget.admit(false))).isEqualTo(3);
-        assertThat(fill(budget.admit(false))).isEqualTo(1);
+        assertThat(fill(budget.admit("a", false))).isEqualTo(3);
+        assertThat(fill(budget.admit("a", false))).isEqualTo(1);
     }
 
     private static int fill(ChunkBudget.Window<String> window) {
