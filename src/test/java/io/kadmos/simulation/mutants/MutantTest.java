@@ -65,9 +65,9 @@ class MutantTest {
 
     @Test
     void everyMutantIsListedInTheProtocol() throws IOException {
-        String protocol = Files.readString(Path.of("docs/internals/protocol.md"));
+        String protocol = Files.readString(Path.of("docs/internals/protocol/coverage.md"));
         assertThat(Stream.of(Mutant.values()).filter(mutant -> !protocol.contains("| [" + mutant + "] | ")))
-                .as("mutants without a row in protocol.md §12.2").isEmpty();
+                .as("mutants without a row in protocol/coverage.md").isEmpty();
     }
 
     /** Finds a stale target after a rename, without running a simulation. */
