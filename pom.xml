@@ -41,7 +41,7 @@
         <picocli.version>4.7.7</picocli.version>
         <d3.version>7.9.0</d3.version>
 
-        <playwright.version>1.62.0</playwright.version>
+        <playwright.version>1.64.0</playwright.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <archunit.version>1.5.1</archunit.version>
         <jimfs.version>1.3.2</jimfs.version>
@@ -52,8 +52,8 @@
         <license-plugin.version>2.9.0</license-plugin.version>
         <exec-plugin.version>3.8.0</exec-plugin.version>
         <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
-        <error-prone.version>2.52.0</error-prone.version>
-        <nullaway.version>0.14.3</nullaway.version>
+        <error-prone.version>2.54.0</error-prone.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <spotless.version>3.12.0</spotless.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
         <!-- The last Checkstyle that runs on Java 17, which Maven itself may be using; later versions require 21. -->

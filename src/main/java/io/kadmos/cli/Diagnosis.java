@@ -49,7 +49,7 @@ record Diagnosis(ClusterState state) {
             problems.add(link.getFirst() + " and " + link.getLast() + " cannot reach each other. Allow UDP between"
                     + " their peer ports in both directions.");
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** The warnings. There are none during an outage, because their advice requires a quorum. */
@@ -69,7 +69,7 @@ record Diagnosis(ClusterState state) {
         if (!state.isSettled()) {
             warnings.add("data is moving. Wait until this warning is gone before you remove a node or a disk.");
         }
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private String quorumLoss() {

@@ -370,7 +370,7 @@ final class ConsoleIT {
         Page phone = browser.open(390, 844, ColorScheme.LIGHT);
         phone.navigate("http://" + cluster.node("node-3").address() + "/console/");
         assertThat(phone.locator("#face g.node.active")).hasCount(NAMES.size());
-        int overflow = (Integer) phone.evaluate("document.documentElement.scrollWidth - window.innerWidth");
+        Integer overflow = (Integer) phone.evaluate("document.documentElement.scrollWidth - window.innerWidth");
         assertThat(overflow).as("nothing sticks out to the side").isLessThanOrEqualTo(0);
         Browser.picture(phone, "console-phone");
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -151,9 +152,10 @@ final class HistoryTrim {
     }
 
     private Stream<Found> list(KeyRange range) {
-        return Stream.iterate(page(range), Objects::nonNull,
-                page -> page.next() == null ? null : page(range.after(page.next())))
-                .flatMap(page -> page.entries().stream()).filter(Found.class::isInstance).map(Found.class::cast);
+        return Stream.iterate(Optional.of(page(range)), Optional::isPresent,
+                page -> page.map(RangePage::next).map(next -> page(range.after(next))))
+                .flatMap(page -> page.orElseThrow().entries().stream()).filter(Found.class::isInstance)
+                .map(Found.class::cast);
     }
 
     private RangePage page(KeyRange range) {
