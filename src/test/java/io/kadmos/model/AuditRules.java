@@ -22,7 +22,8 @@ record AuditRules(List<JsonNode> lines) {
             }
         }
         for (Exchange exchange : exchanges) {
-            boolean isRetriedCopy = exchange.request.kind() == Kind.COPY && exchange.request.options().idempotencyKey() != null;
+            boolean isRetriedCopy = exchange.request.kind() == Kind.COPY
+                    && exchange.request.options().idempotencyKey() != null;
             unexplained.stream().filter(line -> isOfRequest(line, exchange)).limit(isRetriedCopy ? 2 : 1).toList()
                     .forEach(unexplained::remove);
         }
@@ -32,7 +33,8 @@ record AuditRules(List<JsonNode> lines) {
     private List<JsonNode> linesOf(Exchange exchange, Change change) {
         List<JsonNode> own = lines.stream().filter(line -> isBy(line, exchange)
                 && line.path("key").asString("").equals(change.key())).toList();
-        List<JsonNode> found = own.stream().filter(line -> !is(line, "not-applied") && line.path("version").asString("").equals(change.version()))
+        List<JsonNode> found = own.stream()
+                .filter(line -> !is(line, "not-applied") && line.path("version").asString("").equals(change.version()))
                 .toList();
         // Exception: a write whose outcome is unknown is logged as such, and its retry has a line of its own.
         boolean isUnknown = exchange.hasMetFault && exchange.step.fault() == Fault.UNKNOWN

@@ -95,7 +95,8 @@ final class Generator {
     /** Guesses which keys exist after a request. */
     private Request noted(Request request) {
         for (Request each : request.operations()) {
-            List<String> named = keys.stream().filter(key -> each.isDav() ? key.startsWith(each.key()) : key.equals(each.key()))
+            List<String> named = keys.stream()
+                    .filter(key -> each.isDav() ? key.startsWith(each.key()) : key.equals(each.key()))
                     .toList();
             if (each.kind() == Kind.DELETE || each.kind() == Kind.MOVE) {
                 named.forEach(keys::remove);
@@ -171,24 +172,28 @@ final class Generator {
         String key = switch (kind) {
             case LIST, EXPORT -> chance(0.6) ? "" : folder();
             case BATCH, IMPORT -> "";
-            case GET, DELETE, COPY, MOVE -> chance(0.04) ? pick(List.of(Request.NEWEST_COPY, "h/")) : name(isFolder, true);
+            case GET, DELETE, COPY, MOVE ->
+                chance(0.04) ? pick(List.of(Request.NEWEST_COPY, "h/")) : name(isFolder, true);
             default -> name(isFolder, chance(0.5));
         };
         return kind == Kind.BATCH
                 ? batch(1 + random.nextInt(4), List.of(Kind.PUT, Kind.PUT, Kind.GET, Kind.DELETE), options)
-                : new Request(kind, isDav, key, kind.isTransfer() ? apart(key, isFolder != chance(0.05), false) : null, body(kind),
+                : new Request(kind, isDav, key, kind.isTransfer() ? apart(key, isFolder != chance(0.05), false) : null,
+                        body(kind),
                         options, (kind.isTransfer() || kind == Kind.IMPORT) && chance(0.3), List.of());
     }
 
     /** The lines have different keys, so that each change belongs to one line. */
     private Request batch(int count, List<Kind> ofLines, Options options) {
         String near = pick(TOPS);
-        List<Request> lines = Stream.generate(() -> chance(0.5) ? name() : near + name().substring(near.length())).limit(count).distinct().map(key -> {
-            Kind kind = pick(ofLines);
-            Options own = options(kind, false);
-            Text body = kind == Kind.PUT ? text(pick(sizes.subList(0, sizes.size() - 1))) : null;
-            return Request.of(kind, key, body).with(new Options(Tokens.ADMIN, own.ttl(), own.condition(), null));
-        }).toList();
+        List<Request> lines = Stream.generate(() -> chance(0.5) ? name() : near + name().substring(near.length()))
+                .limit(count).distinct().map(key -> {
+                    Kind kind = pick(ofLines);
+                    Options own = options(kind, false);
+                    Text body = kind == Kind.PUT ? text(pick(sizes.subList(0, sizes.size() - 1))) : null;
+                    return Request.of(kind, key, body)
+                            .with(new Options(Tokens.ADMIN, own.ttl(), own.condition(), null));
+                }).toList();
         return Request.of(Kind.BATCH, "", null).with(options).with(lines);
     }
 

@@ -107,7 +107,9 @@ record ResponseRules(Exchange exchange, Retries retries) {
     }
 
     private boolean hasArrived(String from, String to) {
-        return hasChanged(to) || (to.endsWith("/") && exchange.request.isDav() && exchange.valuesOf(to).findAny().isPresent()) || exchange.valuesOf(from).anyMatch(value -> hasBytesAlready(to, value.content()));
+        return hasChanged(to)
+                || (to.endsWith("/") && exchange.request.isDav() && exchange.valuesOf(to).findAny().isPresent())
+                || exchange.valuesOf(from).anyMatch(value -> hasBytesAlready(to, value.content()));
     }
 
     private boolean hasChanged(String key) {

@@ -22,7 +22,8 @@ final class ChunkBudgetTest {
 
     @Test
     void admitsADownloadWhileStalledUploadsHoldAllTheirMemory() {
-        List<ChunkBudget.Window<String>> uploads = Stream.generate(() -> budget.<String>admit("a", false)).limit(8).toList();
+        List<ChunkBudget.Window<String>> uploads = Stream.generate(() -> budget.<String>admit("a", false)).limit(8)
+                .toList();
         try (ChunkBudget.Window<String> download = budget.admit("a", true)) {
             assertThat(fill(download)).isEqualTo(1);
         }
@@ -32,7 +33,8 @@ final class ChunkBudgetTest {
 
     @Test
     void admitsAnUploadOfAnotherClientWhileOneClientHoldsAllMemory() {
-        List<ChunkBudget.Window<String>> held = Stream.generate(() -> budget.<String>admit("a", false)).limit(8).toList();
+        List<ChunkBudget.Window<String>> held = Stream.generate(() -> budget.<String>admit("a", false)).limit(8)
+                .toList();
         for (int i = 0; i < 2; i++) {
             try (ChunkBudget.Window<String> upload = budget.admit("b", false)) {
                 assertThat(fill(upload)).isEqualTo(1);
