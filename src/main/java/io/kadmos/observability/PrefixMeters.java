@@ -39,8 +39,9 @@ public final class PrefixMeters {
                 .description("Live nodes whose prefix policies differ from those of this node").register(registry);
     }
 
-    /** Replaces the series with those of these policies. The caller keeps the counters of the reads alive. */
-    public synchronized void track(Policies policies, Function<Policy, PolicyEnforcer.CacheReads> reads) {
+    /** Replaces the series with those of these policies. The caller keeps the counters alive. */
+    public synchronized void track(Policies policies, Function<Policy, PolicyEnforcer.CacheReads> reads,
+            Function<Policy, LongAdder> rejections) {
         meters.forEach(registry::remove);
         meters.clear();
         for (Policy policy : policies.all()) {
@@ -52,6 +53,11 @@ public final class PrefixMeters {
                 meters.add(Gauge.builder("kadmos.prefix.limit.bytes", policy::limitBytes)
                         .description("The cache size, quota or history size of a prefix")
                         .tags("prefix", prefix, "kind", kind(policy)).register(registry));
+            }
+            if (policy.quotaBytes() > 0) {
+                meters.add(FunctionCounter.builder("kadmos.quota.rejections", rejections.apply(policy), LongAdder::sum)
+                        .description("Writes through this node that a quota has rejected").tag("prefix", prefix)
+                        .register(registry));
             }
             if (policy.isCache()) {
                 AtomicLong known = new AtomicLong(); // a counter must not fall while the node does not respond

@@ -101,6 +101,8 @@ final class PolicyIT {
                 batch("{\"put\":\"small/b\",\"text\":\"b\"}")))
                 .allSatisfy(response -> assertThat(response.body()).contains("/problems/quota-exceeded", "507",
                         "\"prefix\":\"small/\",\"used\":10240,\"limit\":10240"));
+        assertThat(node.management("/actuator/prometheus").body())
+                .contains("kadmos_quota_rejections_total{prefix=\"small/\"} 5.0");
         assertThat(node.send("LOCK", "/kv/small/lock", "me").statusCode()).isEqualTo(200);
         assertThat(node.put("/kv/small/a", value).statusCode()).isEqualTo(204);
         node.send("DELETE", "/kv/small/a", "");

@@ -73,7 +73,7 @@ final class MetricsPageTest {
         new PrefixMeters(registry, () -> CompletableFuture.failedFuture(new IllegalStateException("no node")),
                 () -> false).track(
                         Policies.parse("policies: [{prefix: gradle/, cache-size: 1GB}, {prefix: maven/, quota: 1GB}]"),
-                        _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()));
+                        _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()), _ -> new LongAdder());
         new NodeLabels("", null, "").bindTo(registry);
         AccessMeters access = new AccessMeters(registry);
         access.tokens(Optional::empty, () -> 0, () -> false);

@@ -52,7 +52,7 @@ class PolicyConfiguration {
         double reserve = settings.storage().cacheReserve().fraction();
         Consumer<Policies> apply = next -> {
             enforcer.replace(next, reserve);
-            meters.track(next, enforcer::readsOf);
+            meters.track(next, enforcer::readsOf, enforcer::rejectionsOf);
         };
         return () -> {
             apply.accept(policies.first());

@@ -47,6 +47,7 @@ public final class PolicyEnforcer {
     private final WriteOnce writeOnce;
     private final ValueHistory history;
     private final Map<String, CacheReads> reads = new ConcurrentHashMap<>();
+    private final Map<String, LongAdder> rejections = new ConcurrentHashMap<>();
     private volatile Policies policies = Policies.NONE;
     private volatile Supplier<Optional<String>> fileError = Optional::empty;
 
@@ -83,6 +84,11 @@ public final class PolicyEnforcer {
         return policies;
     }
 
+    /** The writes through this node that a quota has rejected since the node started. */
+    public LongAdder rejectionsOf(Policy quota) {
+        return rejections.computeIfAbsent(quota.prefix(), _ -> new LongAdder());
+    }
+
     public CacheReads readsOf(Policy cache) {
         return reads.computeIfAbsent(cache.prefix(), _ -> new CacheReads(new LongAdder(), new LongAdder()));
     }
@@ -90,6 +96,17 @@ public final class PolicyEnforcer {
     /** Applies a write once. @throws Problem if a policy forbids it */
     public WriteOutcome write(Write write) throws IOException {
         Policy policy = policies.of(write.key());
+        try {
+            return enforce(policy, write);
+        } catch (Problem problem) {
+            if (policy != null && problem.kind() == Kind.QUOTA_EXCEEDED) {
+                rejectionsOf(policy).increment();
+            }
+            throw problem;
+        }
+    }
+
+    private WriteOutcome enforce(@Nullable Policy policy, Write write) throws IOException {
         FormerCacheUpdate.Writer writer = each -> policy == null ? store.write(each) : write(policy, each);
         WriteOutcome outcome = write.change() instanceof Write.Apply update && !write.kind().equals(Write.LOCK)
                 && (policy == null || !policy.isCache())
