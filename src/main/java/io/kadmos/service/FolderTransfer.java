@@ -28,9 +28,9 @@ import io.kadmos.service.value.KeyNames;
  * <p>
  * RFC 4918 replaces a destination by deleting it first. Two crossing moves would then lose both folders, and the retry
  * of an interrupted move would delete the half that has arrived. A transfer therefore deletes last, and only keys that
- * are proved to be older than its first attempt. Until its end, the destination's {@link FolderMarker} names the source.
- * Every write of that marker is conditional, so one transfer at a time owns a destination. While a move is unfinished,
- * its files are under two names: a transfer between these two merges them, and no other may replace them.
+ * are proved to be older than its first attempt. Until its end, the destination's {@link FolderMarker} names the
+ * source. Every write of that marker is conditional, so one transfer at a time owns a destination. While a move is
+ * unfinished, its files are under two names: a transfer between these two merges them, and no other may replace them.
  */
 final class FolderTransfer {
 

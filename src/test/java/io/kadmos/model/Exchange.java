@@ -32,6 +32,7 @@ final class Exchange {
     boolean isInterleaved;
     boolean hasMetFault;
     int calls;
+    int writes;
 
     /**
      * An applied write.

@@ -47,6 +47,8 @@ final class Generator {
     private final double ofInterleaving;
     private final double ofPolicies;
     private int counter;
+    /** Whether the latest request is to meet a fault, to which a client is likely to react. */
+    private boolean hasFailed;
 
     Generator(long seed) {
         random = new SplittableRandom(seed);
@@ -127,14 +129,16 @@ final class Generator {
     }
 
     private Step.Send send(Request request) {
-        return chance(ofFaults)
-                ? new Step.Send(request, pick(faults), call(request))
+        hasFailed = chance(ofFaults);
+        return hasFailed
+                ? new Step.Send(request, pick(faults),
+                        chance(0.3) ? call(request) : -1 - random.nextInt(request.isDav() ? 6 : 2))
                 : new Step.Send(request);
     }
 
     private Request request() {
-        Request request = !earlier.isEmpty() && chance(0.35)
-                ? varied(chance(0.6) ? earlier.getLast() : pick(earlier))
+        Request request = !earlier.isEmpty() && chance(hasFailed ? 0.8 : 0.3)
+                ? varied(hasFailed || chance(0.5) ? earlier.getLast() : pick(earlier))
                 : request(pick(kinds));
         earlier.add(request);
         return noted(request);

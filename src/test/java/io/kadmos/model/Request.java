@@ -17,7 +17,12 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
     static final String NEWEST_COPY = "h/*";
 
     enum Kind {
-        GET, HEAD, LIST, PROPFIND, OPTIONS, PROPPATCH, EXPORT, PUT, POST, ADD, APPEND, TOUCH, PATCH, DELETE, LOCK, UNLOCK, COPY, MOVE, MKCOL, BATCH, IMPORT;
+        // Requests that change nothing
+        GET, HEAD, LIST, PROPFIND, OPTIONS, PROPPATCH, EXPORT,
+        // Writes of one key
+        PUT, POST, ADD, APPEND, TOUCH, PATCH, LOCK, UNLOCK, MKCOL,
+        // Writes of one or more keys
+        DELETE, COPY, MOVE, BATCH, IMPORT;
 
         boolean isTransfer() {
             return this == COPY || this == MOVE;

@@ -195,7 +195,9 @@ final class Run {
 
     private void respond(Exchange exchange, Waiting waiting) {
         StoreGate.Call call = waiting.call;
-        boolean isDue = exchange.calls++ >= exchange.step.call();
+        exchange.writes += call.written() == null ? 0 : 1;
+        int due = exchange.step.call();
+        boolean isDue = due < 0 ? exchange.writes >= -due : exchange.calls++ >= due;
         Fault fault = isDue && isAffected(exchange, call) ? exchange.step.fault() : Fault.NONE;
         exchange.hasMetFault |= fault != Fault.NONE;
         if (fault == Fault.STOP) {

@@ -18,7 +18,7 @@ sealed interface Step {
         UNKNOWN
     }
 
-    /** A request whose call with this number, counted from 0, meets a fault. */
+    /** A request whose call with this number meets a fault. Calls count from 0 upward, and writes from -1 downward. */
     record Send(Request request, Fault fault, int call) implements Step {
 
         Send(Request request) {
@@ -27,7 +27,9 @@ sealed interface Step {
 
         @Override
         public String toString() {
-            return (fault == Fault.NONE ? "" : "[" + fault + " at call " + call + "] ") + request;
+            return (fault == Fault.NONE
+                    ? ""
+                    : "[" + fault + (call < 0 ? " at write " + -call : " at call " + call) + "] ") + request;
         }
     }
 

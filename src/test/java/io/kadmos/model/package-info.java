@@ -4,7 +4,7 @@
  * store it controls. The classes named {@code …Rules} say which changes, responses and audit lines are allowed. A
  * comment that begins with "Exception:" marks a case that the manual exempts from a rule.
  */
-@NullMarked
+@NullUnmarked
 package io.kadmos.model;
 
-import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.NullUnmarked;

@@ -219,7 +219,7 @@ final class DavWrites {
         List<Failure> failures = result.failures();
         if (failures.isEmpty()) {
             exchange.response().setStatus(status);
-        } else if (!result.hasChangedFiles() || Clients.isRclone(exchange.request())) { // clients take 207 for a success
+        } else if (!result.hasChangedFiles() || Clients.isRclone(exchange.request())) { // 207 passes for a success
             Failure first = failures.getFirst();
             throw first.problem().withDetail(failures.size() + " keys failed, such as " + first.key().text() + ": "
                     + first.problem().getMessage()).with("outcome", "unknown");

@@ -24,9 +24,9 @@ import io.kadmos.service.store.Write;
 import io.kadmos.service.value.LockMark;
 
 /**
- * Limits the locks for which a prefix has no space: all locks in a cache, which never evicts them, and those that do not
- * fit into a quota. A full quota must not keep its owner from taking the lock that a cleanup needs. The replicas do not
- * count locks, so each node remembers those that it has granted. Thread-safe.
+ * Limits the locks for which a prefix has no space: all locks in a cache, which never evicts them, and those that do
+ * not fit into a quota. A full quota must not keep its owner from taking the lock that a cleanup needs. The replicas do
+ * not count locks, so each node remembers those that it has granted. Thread-safe.
  */
 final class LockAllowance {
 
