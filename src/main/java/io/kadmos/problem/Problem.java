@@ -80,7 +80,7 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/unauthenticated}. */
         UNAUTHENTICATED(401, "unauthenticated", "Authentication required", """
                 Token authentication is on, and the token is missing or invalid. For a token that was read,
-                the member `check` is `unknown`, `size`, `format`, `issuer`, `signature`, `audience`, `expiry`,
+                the field `check` is `unknown`, `size`, `format`, `issuer`, `signature`, `audience`, `expiry`,
                 `not-before` or `session`.""", """
                 Send a valid token in the header `Authorization: Bearer <token>`, or as the password of
                 Basic authentication."""),
@@ -161,13 +161,13 @@ public final class Problem extends RuntimeException {
                 with PUT and GET, because updates and batches do not support it."""),
         /** {@code /problems/batch-too-large}. */
         BATCH_TOO_LARGE(413, "batch-too-large", "Batch too large", """
-                The batch exceeds the limit on operations or bytes; the members `operations` and `bytes` have
+                The batch exceeds the limit on operations or bytes; the fields `operations` and `bytes` have
                 the limits. If the response status is 413, no operation was applied. If the error is a result
                 line, that line and all later lines were not applied.""", """
                 Send the remaining operations in smaller batches."""),
         /** {@code /problems/uri-too-long}. */
         URI_TOO_LONG(414, "uri-too-long", "URI too long", """
-                The request line exceeds `server.max-http-request-header-size`. The member `limit` has the
+                The request line exceeds `server.max-http-request-header-size`. The field `limit` has the
                 limit in bytes.""", """
                 Shorten the path or the query."""),
         /** {@code /problems/unsupported-media-type}. */
@@ -187,7 +187,7 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/headers-too-large}. */
         HEADERS_TOO_LARGE(431, "headers-too-large", "Request headers too large", """
                 The request has too many headers, or they exceed `server.max-http-request-header-size`. The
-                members `limitHeaders` and `limit` have the limits.""", """
+                fields `limitHeaders` and `limit` have the limits.""", """
                 Send fewer or shorter headers. Large cookies are a common cause."""),
         /** {@code /problems/internal}. */
         INTERNAL(500, "internal", "Internal error", """
@@ -209,7 +209,7 @@ public final class Problem extends RuntimeException {
                 does not show the write does not prove that it failed."""),
         /** {@code /problems/incomplete}. */
         INCOMPLETE(503, "incomplete", "The import is incomplete", """
-                Some keys of an import could not be written. The members `imported`, `skipped` and `failed`
+                Some keys of an import could not be written. The fields `imported`, `skipped` and `failed`
                 have the counts. The imported keys remain.""", """
                 Fix the cause that `detail` reports, then repeat the import."""),
         /** {@code /problems/http-version}. */
@@ -219,7 +219,7 @@ public final class Problem extends RuntimeException {
                 Use HTTP/1.1. In nginx, set `proxy_http_version 1.1`."""),
         /** {@code /problems/quota-exceeded}. */
         QUOTA_EXCEEDED(507, "quota-exceeded", "Quota exceeded", """
-                The write would grow a prefix past its quota. The members `prefix`, `used` and `limit` name
+                The write would grow a prefix past its quota. The fields `prefix`, `used` and `limit` name
                 the prefix and its sizes in bytes. Reads, deletes and small locks still work. A LOCK also
                 gets this error if the locks of a cache or of a full quota have used up their allowance.""", """
                 Delete keys under the prefix, or ask the operator to raise the quota."""),

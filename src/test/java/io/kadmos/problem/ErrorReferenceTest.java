@@ -38,9 +38,9 @@ final class ErrorReferenceTest {
             }
             ```
 
-            | Member | Meaning |
+            | Field | Meaning |
             |---|---|
-            | `type` | `/problems/` and a stable name. Programs should test this member. |
+            | `type` | `/problems/` and a stable name. Programs should test this field. |
             | `title`, `detail` | Text for people. The wording can change between versions. |
             | `status` | The HTTP status. In a batch result, the status of that operation. |
             | `instance` | The request path as the client sent it. |
@@ -49,10 +49,10 @@ final class ErrorReferenceTest {
 
             ## Failed writes
 
-            The error for a PUT, POST, PATCH, DELETE, LOCK or UNLOCK under `/kv/`, or for a write in a
-            batch, has the members `outcome` and `retryable`. The exception is a `423` for LOCK or UNLOCK,
-            whose body is the lock's value. If a write gets no response, or an error from a proxy, treat
-            its outcome as unknown.
+            The error for a PUT, PATCH, DELETE, COPY, MOVE, LOCK or UNLOCK, for a POST under `/kv/`, or for
+            a write in a batch, has the fields `outcome` and `retryable`. The exception is a `423` for LOCK
+            or UNLOCK, whose body is the lock's value. If a write gets no response, or an error from a
+            proxy, treat its outcome as unknown.
 
             ### outcome
 

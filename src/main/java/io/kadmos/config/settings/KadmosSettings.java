@@ -452,7 +452,7 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *
      * @param mode Client authentication. With none, anyone who can reach the port has full access. With token, every
      *        request needs a token, as a bearer token or as the password of Basic authentication, except for the
-     *        console pages, health and the OpenAPI document. Range: none or token.
+     *        console pages, health, the OpenAPI document and anonymous reads. Range: none or token.
      * @param tokensFile YAML file with tokens, identities and their rules; see docs/security.md. Required with
      *        kadmos.http.auth.mode=token, and rejected otherwise. An edit applies within about 6 seconds; an invalid
      *        file is logged and the last valid tokens stay in use.
