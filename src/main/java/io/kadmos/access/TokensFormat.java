@@ -19,7 +19,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
 
 /**
- * Parses the tokens file, which docs/security.md and docs/identities.md describe. An unknown member is an error. A
+ * Parses the tokens file, which docs/reference/security.md describes. An unknown field is an error. A
  * message quotes nothing but an entry's name, because an operator may have put a token where its hash belongs.
  */
 final class TokensFormat {

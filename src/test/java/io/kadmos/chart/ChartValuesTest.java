@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ final class ChartValuesTest {
     /** Keys whose content Kubernetes or the user defines. */
     private static final List<String> OPAQUE = List.of("resources", "podSecurityContext", "containerSecurityContext",
             "metrics.dashboards.labels", "startupProbe", "livenessProbe", "readinessProbe", "global");
+    private static final Pattern KEY = Pattern.compile("( *)(\\w+):");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -53,10 +56,12 @@ final class ChartValuesTest {
     }
 
     @Test
-    void theReadmeDocumentsEveryValue() throws IOException {
-        String readme = Files.readString(RenderedChart.CHART.resolve("README.md"));
-        List<String> values = keys("", new Yaml().load(Files.readString(RenderedChart.CHART.resolve("values.yaml"))));
-        assertThat(values).hasSizeGreaterThan(80).allSatisfy(key -> assertThat(readme).contains("`" + key + "`"));
+    void aCommentDescribesEveryValueOrItsSection() throws IOException {
+        Path file = RenderedChart.CHART.resolve("values.yaml");
+        List<String> commented = commentedKeys(Files.readAllLines(file));
+        assertThat(keys("", new Yaml().load(Files.readString(file)))).hasSizeGreaterThan(80)
+                .filteredOn(key -> commented.stream().noneMatch(section -> (key + ".").startsWith(section + ".")))
+                .isEmpty();
     }
 
     @Test
@@ -109,6 +114,23 @@ final class ChartValuesTest {
         assertThat(chart.custom("PodMonitor")).extractingByKey("spec").extracting("selector.matchLabels")
                 .isEqualTo(chart.statefulSet().getSpec().getSelector().getMatchLabels());
         assertThat(chart.custom("PodMonitor").toString()).contains("port=management, path=/actuator/prometheus");
+    }
+
+    /** The dotted paths of the keys that directly follow a comment. */
+    private static List<String> commentedKeys(List<String> lines) {
+        List<String> commented = new ArrayList<>();
+        List<String> path = new ArrayList<>();
+        for (int i = 1; i < lines.size(); i++) {
+            Matcher key = KEY.matcher(lines.get(i));
+            if (key.lookingAt()) {
+                path.subList(key.group(1).length() / 2, path.size()).clear();
+                path.add(key.group(2));
+                if (lines.get(i - 1).strip().startsWith("#")) {
+                    commented.add(String.join(".", path));
+                }
+            }
+        }
+        return commented;
     }
 
     @SuppressWarnings("unchecked")

@@ -139,7 +139,7 @@ final class ControlPlaneIT {
         assertThat(tokensFile(release)).contains(WEB_HASH);
         Tool.Result rollback = release.tryHelm("rollback", "1");
         if (helm.equals("helm3") && rollback.output().contains("no Secret with the name")) {
-            // The README's procedure for Helm 3.19 and earlier.
+            // The reference's procedure for Helm 3.19 and earlier.
             release.helm("rollback", "2");
             release.helm("upgrade", old + " " + WEB_TOKEN);
         } else {

@@ -48,6 +48,7 @@ final class ManualIT {
             List<ManualStep> client = ManualStep.of("docs/cli.md");
             shell.run(client.subList(1, client.size())); // the prelude defines the function of the first step
             shell.run(ManualStep.of("docs/backup.md"));
+            shell.run(ManualStep.of("docs/reference/backup.md"));
             shell.run(List.of(tutorial.getLast())); // stops the cluster
         }
     }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** The nginx of this machine in front of one node, with a bare proxy_pass and with the documented configuration. */
 final class Nginx implements AutoCloseable {
 
-    private static final Path DOCUMENT = Path.of("docs/proxies.md");
+    private static final Path DOCUMENT = Path.of("docs/reference/proxies.md");
     private static final Pattern CONFIGURATION = Pattern.compile("(?s)```nginx\\R(.*?)```");
     /** One process under the test's own user, with every file in the test's directory. Opens the http block. */
     private static final String PREAMBLE = """

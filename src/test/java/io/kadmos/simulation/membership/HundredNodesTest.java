@@ -19,7 +19,7 @@ import io.kadmos.simulation.script.Scenario;
 
 /**
  * Simulates 100 whole nodes in three zones, with 4,096 slots and the intervals of production. Prints the figures that
- * performance.md quotes; all times are virtual.
+ * benchmarks.md quotes; all times are virtual.
  */
 @Tag("long")
 class HundredNodesTest {
