@@ -3,9 +3,8 @@ package io.kadmos;
 import java.security.Security;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
@@ -17,10 +16,12 @@ import io.kadmos.platform.process.NativeHeap;
 
 /**
  * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}, or runs a command
- * of the client if the first argument names one.
+ * of the client if the first argument names one. Spring scans only the packages that contain beans; the core has none.
  */
-@SpringBootConfiguration(proxyBeanMethods = false)
-@EnableAutoConfiguration
+@SpringBootApplication(
+        proxyBeanMethods = false,
+        scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.service", "io.kadmos.observability",
+                "io.kadmos.console"})
 @AutoConfigurationPackage(basePackages = "io.kadmos.console") // or Jackson would search all classes for mix-ins
 public class Kadmos {
 
@@ -31,14 +32,14 @@ public class Kadmos {
             case CommandLine.Client() -> Cli.main(arguments);
             case CommandLine.OneNode() -> {
                 prepare();
-                SpringApplication.run(Components.all(), arguments);
+                SpringApplication.run(Kadmos.class, arguments);
             }
             case CommandLine.Local(int ignoredArguments) -> {
                 if (ignoredArguments > 0) {
                     System.err.println("Warning: --local-cluster ignores all other arguments");
                 }
                 prepare();
-                LocalCluster.start(Components.all());
+                LocalCluster.start(Kadmos.class);
             }
             case CommandLine.Print(String text) -> System.out.print(text);
             case CommandLine.Refuse(String line) -> {

@@ -3,29 +3,37 @@ package io.kadmos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.type.classreading.MetadataReader;
 import org.springframework.stereotype.Component;
 
 class ComponentsTest {
 
+    private static final String MAIN_CLASSES = Kadmos.class.getProtectionDomain().getCodeSource().getLocation()
+            .getPath();
+
     @Test
-    void listsEveryComponentIncludingConditionalOnes() {
-        String mainClasses = Kadmos.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+    void theScanFindsEveryComponentAndNoTestClass() {
+        String[] scanned = Kadmos.class.getAnnotation(SpringBootApplication.class).scanBasePackages();
+
+        assertThat(Stream.of(scanned).flatMap(each -> components(each, "")))
+                .containsExactlyInAnyOrderElementsOf(components("io.kadmos", MAIN_CLASSES)
+                        .filter(name -> !name.equals(Kadmos.class.getName())).toList());
+    }
+
+    /** The components of a package whose path contains {@code location}, including conditional components. */
+    private static Stream<String> components(String basePackage, String location) {
         var scanner = new ClassPathScanningCandidateComponentProvider(false) {
             @Override
             protected boolean isCandidateComponent(MetadataReader reader) throws IOException {
-                return reader.getResource().getURL().getPath().contains(mainClasses)
+                return reader.getResource().getURL().getPath().contains(location)
                         && reader.getAnnotationMetadata().isAnnotated(Component.class.getName());
             }
         };
-
-        List<String> found = scanner.findCandidateComponents("io.kadmos").stream()
-                .map(BeanDefinition::getBeanClassName).toList();
-
-        assertThat(Components.all()).extracting(Class::getName).containsExactlyInAnyOrderElementsOf(found);
+        return scanner.findCandidateComponents(basePackage).stream().map(BeanDefinition::getBeanClassName);
     }
 }

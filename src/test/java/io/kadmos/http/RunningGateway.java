@@ -31,7 +31,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
-import io.kadmos.Components;
+import io.kadmos.Kadmos;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.process.FreePorts;
@@ -82,7 +82,7 @@ public final class RunningGateway implements AutoCloseable {
                 "--kadmos.storage.engine=memory", "--kadmos.node.name=alone", "--kadmos.node.stop-delay=0s"),
                 Stream.of(settings))
                 .forEach(each -> arguments.put(each.substring(0, each.indexOf('=')), each));
-        return new RunningGateway(new SpringApplicationBuilder(Components.all()).initializers(beans)
+        return new RunningGateway(new SpringApplicationBuilder(Kadmos.class).initializers(beans)
                 .run(arguments.values().toArray(String[]::new)));
     }
 

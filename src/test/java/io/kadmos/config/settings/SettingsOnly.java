@@ -1,11 +1,9 @@
 package io.kadmos.config.settings;
 
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /** An application that binds the settings as a node does, and starts nothing else. */
-@Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(KadmosSettings.class)
 @Import(OriginalValues.class)
 public class SettingsOnly {}
