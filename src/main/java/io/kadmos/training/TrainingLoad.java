@@ -1,4 +1,4 @@
-package io.kadmos;
+package io.kadmos.training;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-import io.kadmos.Training.Ports;
+import io.kadmos.training.TrainingCluster.Ports;
 
 /**
  * The requests of the training run. Their numbers are fixed, so that a slow machine produces the same profiles as a
