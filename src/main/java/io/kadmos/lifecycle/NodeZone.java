@@ -5,13 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.env.Environment;
 
-import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.kubernetes.ZoneLookup;
 
 /**
@@ -24,30 +21,24 @@ public final class NodeZone {
     private static final Logger LOG = LoggerFactory.getLogger(NodeZone.class);
 
     private static final String FILE = "zone";
-    /** A new pod is listed within seconds. The chart's startup probe allows two minutes. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private NodeZone() {}
 
-    /** The zone; empty if the node has none. The data directory must be open. Blocks. */
-    public static Optional<String> of(KadmosSettings settings, Environment environment) {
-        Optional<Path> file = settings.storage().engine() == KadmosSettings.Storage.Engine.MEMORY
-                ? Optional.empty()
-                : Optional.of(settings.node().dataDir().resolve(FILE));
-        if (!settings.node().rememberZone()) {
-            file.ifPresent(path -> store(path, Optional.empty()));
-            file = Optional.empty();
-        }
-        Optional<String> configured = Optional.ofNullable(settings.node().zone());
+    /** The file in which a node keeps its zone. */
+    public static Path fileIn(Path dataDirectory) {
+        return dataDirectory.resolve(FILE);
+    }
+
+    /** Deletes the stored zone. */
+    public static void forget(Path file) {
+        store(file, Optional.empty());
+    }
+
+    /** Stores a configured zone in the file. Without one, returns the zone of the previous start, if any. */
+    public static Optional<String> of(Optional<String> configured, Optional<Path> file) {
         if (configured.isPresent()) {
             file.ifPresent(path -> store(path, configured));
             return configured;
-        }
-        String service = settings.kubernetes().zoneService();
-        String machine = settings.kubernetes().nodeName();
-        if (service != null && machine != null) {
-            return of(ApiServers.of(settings.kubernetes(), environment, "kadmos.kubernetes.zone-service requires ")
-                    .zoneOf(machine, service, TIMEOUT), file);
         }
         Optional<String> stored = file.flatMap(NodeZone::read);
         stored.ifPresent(zone -> LOG.warn("kadmos.node.zone is not set; using the zone of the previous start, {};"

@@ -10,7 +10,6 @@ import io.kadmos.access.issuer.KeySource;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.SettingFiles;
 import io.kadmos.kubernetes.ApiServer;
-import io.kadmos.lifecycle.ApiServers;
 
 /**
  * Chooses where the keys of an issuer come from. A missing file or service account is a failed fetch like any other, so

@@ -13,7 +13,6 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.kubernetes.ApiServer;
 import io.kadmos.kubernetes.Pod;
-import io.kadmos.lifecycle.ApiServers;
 import io.kadmos.lifecycle.PodDrain;
 import io.kadmos.lifecycle.SafeStop;
 import io.kadmos.service.ClusterService;

@@ -56,7 +56,6 @@ import io.kadmos.http.watch.WatchListener;
 import io.kadmos.lifecycle.DiskWatch;
 import io.kadmos.lifecycle.LoggedErrors;
 import io.kadmos.lifecycle.NodeLifecycle;
-import io.kadmos.lifecycle.NodeZone;
 import io.kadmos.observability.NodeLabels;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestTimers;
@@ -213,7 +212,7 @@ class NodeConfiguration {
     @Bean
     @DependsOn("storage")
     NodeProfile nodeProfile(KadmosSettings settings, Environment environment) {
-        return profile(settings).inZone(NodeZone.of(settings, environment).orElse(null));
+        return profile(settings).inZone(ZoneSource.zone(settings, environment).orElse(null));
     }
 
     @Bean

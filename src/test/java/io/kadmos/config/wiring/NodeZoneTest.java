@@ -1,4 +1,4 @@
-package io.kadmos.lifecycle;
+package io.kadmos.config.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +14,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.SettingsOnly;
 import io.kadmos.kubernetes.ZoneLookup;
+import io.kadmos.lifecycle.NodeZone;
 
 class NodeZoneTest {
 
@@ -43,7 +44,7 @@ class NodeZoneTest {
         try (var context = new SpringApplicationBuilder(SettingsOnly.class).web(WebApplicationType.NONE)
                 .run(Stream.concat(Stream.of("data-dir=" + directory), Stream.of(settings))
                         .map(setting -> "--kadmos.node." + setting).toArray(String[]::new))) {
-            return NodeZone.of(context.getBean(KadmosSettings.class), context.getEnvironment());
+            return ZoneSource.zone(context.getBean(KadmosSettings.class), context.getEnvironment());
         }
     }
 }

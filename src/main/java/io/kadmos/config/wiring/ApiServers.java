@@ -1,4 +1,4 @@
-package io.kadmos.lifecycle;
+package io.kadmos.config.wiring;
 
 import java.net.URI;
 import java.nio.file.Files;
@@ -12,7 +12,7 @@ import io.kadmos.kubernetes.ApiServer;
 import io.kadmos.kubernetes.ServiceAccount;
 
 /** Creates the client of the Kubernetes API server from the settings and the pod's environment. */
-public final class ApiServers {
+final class ApiServers {
 
     /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(15);
@@ -20,7 +20,7 @@ public final class ApiServers {
     private ApiServers() {}
 
     /** The API server. {@code requires} begins the error message for a missing prerequisite. */
-    public static ApiServer of(KadmosSettings.Kubernetes settings, Environment environment, String requires) {
+    static ApiServer of(KadmosSettings.Kubernetes settings, Environment environment, String requires) {
         return new ApiServer(address(settings, environment, requires), account(settings, requires), API_TIMEOUT);
     }
 
