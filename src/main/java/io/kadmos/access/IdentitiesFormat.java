@@ -17,7 +17,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 
 import io.kadmos.access.issuer.Issuer;
-import io.kadmos.service.value.Durations;
+import io.kadmos.format.Durations;
 
 /** Parses the sections {@code issuers} and {@code identities} of the tokens file. */
 record IdentitiesFormat(YamlEntries yaml, Function<Node, List<AccessRule>> rules) {

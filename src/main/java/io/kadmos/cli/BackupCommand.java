@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos backup}. */
 @Command(description = "Export all keys to a file.", footer = {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * The next lines of a backup as a complete backup in plain text, reduced to the keys with a prefix. The part ends

@@ -17,11 +17,11 @@ import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.format.Json;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.BackupStructure;
-import io.kadmos.service.value.Json;
-import io.kadmos.service.value.KeyNames;
 
 /**
  * Reads a backup line by line, plain or compressed, and verifies its {@link BackupStructure} and the Base64 of every

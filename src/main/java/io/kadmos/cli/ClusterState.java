@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * The cluster as one node sees it.

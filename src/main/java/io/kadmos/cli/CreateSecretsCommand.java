@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * {@code kadmos token create-secrets}, which a hook Job of the Helm chart runs. It never changes an existing key or

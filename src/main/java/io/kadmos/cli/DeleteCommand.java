@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos delete}. */
 @Command(description = "Delete a key, which need not exist, or all keys with a prefix.", footer = {"%nExample:",

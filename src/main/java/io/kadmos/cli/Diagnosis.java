@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * What is wrong with the nodes and slots of a cluster, and what to do about it. The advice depends on the whole state:

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos drain}. Every request names the node, so that a load balancer cannot make another node drain. */
 @Command(description = "Move all data off a running node, so that it can be stopped permanently.", footer = {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * What {@code kadmos status} reports about the files that nodes reload. Each node has its own files, so every URL is

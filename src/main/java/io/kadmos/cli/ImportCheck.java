@@ -7,10 +7,10 @@ import java.time.InstantSource;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
+import io.kadmos.format.Json;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.BackupStructure;
-import io.kadmos.service.value.Json;
 
 /**
  * Finds what a node would reject in a backup, before any key is written. The

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** Lists the keys with a prefix. A broken listing continues after the last key, on any node. */
 final class KeyListing {

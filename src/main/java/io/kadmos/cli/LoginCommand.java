@@ -3,7 +3,7 @@ package io.kadmos.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos login}. It stores nothing, so no credential outlives a job on a shared machine. */
 @Command(description = "Exchange an issuer's short-lived token for a session token, and print that.", footer = {

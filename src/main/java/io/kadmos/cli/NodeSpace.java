@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** The disk space of a node in the response of {@code GET /cluster/nodes}. Nodes before 0.4.0 report none. */
 record NodeSpace(Json node) {

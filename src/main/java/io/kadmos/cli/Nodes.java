@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * Sends requests to the cluster. After a temporary failure, it repeats the request on the next node, until the retry

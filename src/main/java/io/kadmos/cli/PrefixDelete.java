@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** Deletes all keys with a prefix in batches, after a preview and a confirmation. */
 final class PrefixDelete {

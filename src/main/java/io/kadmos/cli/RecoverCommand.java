@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos recover}. It confirms exactly the disks that its preview has shown. */
 @Command(description = "Restart the slots that have permanently lost a majority of their disks.", footer = {

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.service.value.KeyNames;
+import io.kadmos.format.KeyNames;
 
 /** A request that can be sent to any node, any number of times. */
 final class Request {

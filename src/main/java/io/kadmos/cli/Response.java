@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** The response of one node, whose body has not been read yet. */
 record Response(String url, int status, HttpHeaders headers, InputStream body) implements Closeable {

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * Imports a verified backup as a series of {@link BackupPart}s. In a single request, the socket buffers would hold

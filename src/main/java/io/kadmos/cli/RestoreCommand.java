@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos restore}. */
 @Command(description = "Import the keys of a backup. Overwrites keys that exist, and deletes none.", footer = {

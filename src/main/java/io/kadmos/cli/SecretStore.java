@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** The Secrets in the namespace of this pod, accessed with the pod's service account. */
 final class SecretStore {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos token}. It works without a cluster. */
 @Command(description = "Generate access tokens.", subcommands = {TokenCommand.Create.class,

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos usage}. */
 @Command(description = "Show the keys, the size and the limit of each prefix that has a policy.", footer = {

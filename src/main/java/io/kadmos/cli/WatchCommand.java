@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos watch}. Reads server-sent events, and resumes at the last event ID on any node. */
 @Command(description = "Print changes of the keys that start with a prefix, until interrupted.", footer = {

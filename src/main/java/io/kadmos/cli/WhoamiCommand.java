@@ -4,7 +4,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** {@code kadmos whoami}. */
 @Command(description = "Show whom the token stands for, what it may do and when it expires.", footer = {"%nExample:",

@@ -12,6 +12,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -20,7 +21,6 @@ import io.kadmos.service.FolderService.Result;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.value.FolderMarker;
-import io.kadmos.service.value.KeyNames;
 
 /**
  * One COPY or MOVE of a folder. Not thread-safe; blocks.

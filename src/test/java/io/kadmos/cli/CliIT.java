@@ -32,10 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TestAuthority;
 import io.kadmos.http.TokenFile;
-import io.kadmos.service.value.Json;
 
 /** Runs the commands against one node with tokens. */
 @Tag("long")

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** The nodes a, b and c hold all 8 slots. {@code OutageIT} follows the advice in a running cluster. */
 final class DiagnosisTest {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** A command that has run in this process, with its exit code and output. */
 @SuppressWarnings("ArrayRecordComponent")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /** Runs a CI job against three nodes, with the tokens of the npm package oidc-provider. */
 @Tag("long")

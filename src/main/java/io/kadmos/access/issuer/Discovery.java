@@ -19,7 +19,7 @@ import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 
-import io.kadmos.service.value.Json;
+import io.kadmos.format.Json;
 
 /**
  * Finds an issuer's signing keys by OpenID Connect Discovery. It follows no redirect and sends no credentials. One

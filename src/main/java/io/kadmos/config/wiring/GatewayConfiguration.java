@@ -16,6 +16,7 @@ import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.startup.WebServerSettings;
 import io.kadmos.dht.node.Node;
+import io.kadmos.format.KeyNames;
 import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.batch.BatchLimits;
 import io.kadmos.http.common.BodyReader;
@@ -42,7 +43,6 @@ import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.NodeCalls;
-import io.kadmos.service.value.KeyNames;
 
 /** Wires the parts of the gateway that need the node and its settings. */
 @Configuration(proxyBeanMethods = false)

@@ -10,6 +10,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.format.KeyNames;
 import io.kadmos.http.common.Parameters;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
@@ -18,7 +19,6 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.StopCheck;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
-import io.kadmos.service.value.KeyNames;
 
 /** {@code /cluster}: the cluster as this node knows it, the stop check, and the drain of this node. */
 @RestController

@@ -23,6 +23,7 @@ import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
+import io.kadmos.format.KeyNames;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
@@ -35,7 +36,6 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
-import io.kadmos.service.value.KeyNames;
 
 /**
  * {@code /cluster/damaged}: lists keys with corrupt copies, and discards those copies on an operator's request. The

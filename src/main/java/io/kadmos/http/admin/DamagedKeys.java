@@ -8,10 +8,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.value.JsonInput;
-import io.kadmos.service.value.KeyNames;
 
 /** The body of {@code POST /cluster/damaged}: {@code {"keys":["color"]}}. */
 final class DamagedKeys {

@@ -7,13 +7,13 @@ import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.format.KeyNames;
 import io.kadmos.http.common.Parameters;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.ClusterService;
 import io.kadmos.service.limits.GatewaySettings;
-import io.kadmos.service.value.KeyNames;
 
 /** {@code /cluster/lookup} and {@code /cluster/explain}: runs a lookup or a read, and reports each of its steps. */
 @RestController

@@ -12,13 +12,13 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.format.KeyNames;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.value.ContentEncodings;
 import io.kadmos.service.value.ContentTypes;
-import io.kadmos.service.value.KeyNames;
 import io.kadmos.service.value.TimeToLive;
 import io.kadmos.service.value.ValueMembers;
 

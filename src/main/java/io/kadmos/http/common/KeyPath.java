@@ -4,9 +4,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Arrays;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.value.KeyNames;
 
 /** Parses the key from a raw request path: everything after a prefix, percent-decoded exactly once. Thread-safe. */
 public record KeyPath(String prefix, KeyNames names) {

@@ -7,10 +7,10 @@ import java.util.List;
 import org.apache.coyote.BadRequestException;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.format.KeyNames;
 import io.kadmos.http.common.PercentEncoding;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.value.KeyNames;
 
 /**
  * Explains why Tomcat or Spring rejected a parsed request. They report only a status, so this class infers the cause

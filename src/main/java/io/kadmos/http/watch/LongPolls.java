@@ -16,6 +16,7 @@ import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
+import io.kadmos.format.Durations;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.connection.ServedConnection;
@@ -26,7 +27,6 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
-import io.kadmos.service.value.Durations;
 
 /**
  * Long polling, {@code GET /kv/{key}?wait=30s}: delays the response until the key differs from the state that the

@@ -21,6 +21,8 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Read.Value;
+import io.kadmos.format.Json;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.backup.BackupLine.Aborted;
@@ -33,9 +35,7 @@ import io.kadmos.service.backup.BackupLine.LargeEntry;
 import io.kadmos.service.backup.BackupLine.SecondVersion;
 import io.kadmos.service.value.ContentEncodings;
 import io.kadmos.service.value.ContentTypes;
-import io.kadmos.service.value.Json;
 import io.kadmos.service.value.JsonInput;
-import io.kadmos.service.value.KeyNames;
 import io.kadmos.service.value.TimeToLive;
 import io.kadmos.service.value.ValueMembers;
 

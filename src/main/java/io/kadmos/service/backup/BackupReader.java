@@ -4,10 +4,10 @@ import java.io.InputStream;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.format.Json;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.limits.MemoryBudget;
-import io.kadmos.service.value.Json;
 import io.kadmos.service.value.LineReader;
 
 /** Reads a backup line by line, with one line in memory at a time. For one thread; blocks. */

@@ -2,8 +2,8 @@ package io.kadmos.service.backup;
 
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.format.Json;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.value.Json;
 
 /**
  * Verifies the order of a backup's lines: the header, the length of every large value, and the number of keys in the

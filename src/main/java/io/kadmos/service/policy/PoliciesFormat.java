@@ -20,9 +20,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import io.kadmos.access.YamlSyntax;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.UsageReport;
+import io.kadmos.format.KeyNames;
+import io.kadmos.format.Quantities;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.value.KeyNames;
-import io.kadmos.service.value.Quantities;
 import io.kadmos.service.value.TimeToLive;
 
 /**

@@ -2,6 +2,7 @@ package io.kadmos.service.value;
 
 import java.time.Duration;
 
+import io.kadmos.format.Durations;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 

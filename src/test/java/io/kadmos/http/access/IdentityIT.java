@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.access.AuditLog;
 import io.kadmos.access.TestIssuer;
+import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
-import io.kadmos.service.value.Json;
 
 /** Tests JWTs, anonymous reads and the audit log on every kind of route. */
 @SuppressWarnings("NullAway.Init")

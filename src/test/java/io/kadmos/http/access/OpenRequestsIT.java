@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.access.AccessTokens;
 import io.kadmos.access.AuditLog;
 import io.kadmos.access.Authenticator;
+import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
-import io.kadmos.service.value.Json;
 
 /** Tests what a revocation, an expiry and a shutdown do to requests that are still open. */
 final class OpenRequestsIT {

@@ -18,11 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.BackupLine;
 import io.kadmos.service.backup.BackupReader;
-import io.kadmos.service.value.KeyNames;
 
 final class CompressionTest {
 

@@ -13,8 +13,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.value.KeyNames;
 
 final class DamagedKeysTest {
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.value.KeyNames;
 
 final class KeyPathTest {
 

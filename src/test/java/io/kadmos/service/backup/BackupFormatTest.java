@@ -18,12 +18,12 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Read.Value;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.backup.BackupLine.Broken;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Entry;
 import io.kadmos.service.backup.BackupLine.Header;
-import io.kadmos.service.value.KeyNames;
 import io.kadmos.service.value.LineReader;
 
 final class BackupFormatTest {

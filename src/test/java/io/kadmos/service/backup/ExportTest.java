@@ -29,12 +29,12 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.Read.Value;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.ValueSink;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Header;
-import io.kadmos.service.value.KeyNames;
 
 final class ExportTest {
 

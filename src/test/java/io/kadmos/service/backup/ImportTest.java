@@ -33,10 +33,10 @@ import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.RetryPolicy;
-import io.kadmos.service.value.KeyNames;
 
 final class ImportTest {
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.format.Quantities;
 import io.kadmos.problem.Problem;
 
 final class TimeToLiveTest {

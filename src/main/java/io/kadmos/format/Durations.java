@@ -1,4 +1,4 @@
-package io.kadmos.service.value;
+package io.kadmos.format;
 
 import java.time.Duration;
 import java.util.Optional;

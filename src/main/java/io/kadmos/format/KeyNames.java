@@ -1,4 +1,4 @@
-package io.kadmos.service.value;
+package io.kadmos.format;
 
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;

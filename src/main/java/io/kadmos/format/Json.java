@@ -1,4 +1,4 @@
-package io.kadmos.service.value;
+package io.kadmos.format;
 
 import java.io.StringWriter;
 import java.util.ArrayList;
