@@ -9,8 +9,12 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 import io.kadmos.dht.runtime.FakeLoop;
+import io.kadmos.dht.storage.ManualDisk;
+import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PromiseCeiling;
+import io.kadmos.dht.storage.Rows;
 
 /** Measures row storage on an in-memory disk, which isolates the overhead that a node adds to its disk. */
 @State(Scope.Thread)

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Contact;
-import io.kadmos.dht.lookup.LookupObserver;
+import io.kadmos.dht.kademlia.LookupObserver;
+import io.kadmos.dht.kademlia.RoutingTable;
 import io.kadmos.dht.membership.peer.AddressBook;
 import io.kadmos.dht.membership.peer.Peer;
-import io.kadmos.dht.routing.RoutingTable;
 
 /**
  * Applies what lookups learn about other nodes to the membership. Event loop only.

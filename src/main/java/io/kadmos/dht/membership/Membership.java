@@ -12,8 +12,11 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.lookup.LookupDriver;
-import io.kadmos.dht.lookup.LookupTrace;
+import io.kadmos.dht.kademlia.BucketUpkeep;
+import io.kadmos.dht.kademlia.KademliaSettings;
+import io.kadmos.dht.kademlia.LookupDriver;
+import io.kadmos.dht.kademlia.LookupTrace;
+import io.kadmos.dht.kademlia.RoutingTable;
 import io.kadmos.dht.membership.bootstrap.Bootstrap;
 import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.clock.ClusterTime;
@@ -32,8 +35,6 @@ import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
-import io.kadmos.dht.routing.KademliaSettings;
-import io.kadmos.dht.routing.RoutingTable;
 import io.kadmos.dht.rpc.HandlerRegistry;
 
 /**
@@ -88,7 +89,7 @@ public final class Membership {
         liveness = new Liveness(book, settings, context, time::isInDoubt, this::sign);
         lookups = new LookupDriver(self.id(), table, kademlia, context.network(),
                 new LookupFindings(book, table, hello, liveness, this::heard), events);
-        upkeep = new BucketUpkeep(table, lookups, liveness, context, kademlia);
+        upkeep = new BucketUpkeep(table, lookups, liveness::ping, context.loop(), context.random(), kademlia);
         join = new Join(self.id(), book, hello, lookups, upkeep,
                 new Join.Context(context, settings, new FromBootstrap()));
         bootstrap = new Bootstrap(self, plan, book, settings,

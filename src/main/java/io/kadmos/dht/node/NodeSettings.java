@@ -1,11 +1,11 @@
 package io.kadmos.dht.node;
 
 import io.kadmos.dht.channel.ChannelSettings;
+import io.kadmos.dht.kademlia.KademliaSettings;
 import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.register.RegisterSettings;
-import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.slot.SlotSettings;
 
 /**

@@ -18,8 +18,8 @@ import io.kadmos.dht.message.Request.ReportStorage;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
-import io.kadmos.dht.register.coordinator.ClusterSpace;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.ClusterSpace;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
 

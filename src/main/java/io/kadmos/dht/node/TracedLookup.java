@@ -7,10 +7,10 @@ import java.util.function.Function;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.lookup.LookupDriver;
-import io.kadmos.dht.lookup.LookupEnd;
-import io.kadmos.dht.lookup.LookupResult;
-import io.kadmos.dht.lookup.LookupTrace;
+import io.kadmos.dht.kademlia.LookupDriver;
+import io.kadmos.dht.kademlia.LookupEnd;
+import io.kadmos.dht.kademlia.LookupResult;
+import io.kadmos.dht.kademlia.LookupTrace;
 import io.kadmos.dht.node.LookupReport.End;
 import io.kadmos.dht.node.LookupReport.Named;
 import io.kadmos.dht.node.LookupReport.Step;

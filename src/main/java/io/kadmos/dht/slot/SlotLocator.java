@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 import io.kadmos.dht.id.Contact;
-import io.kadmos.dht.lookup.ConfigurationQuery;
-import io.kadmos.dht.lookup.LookupTrace;
+import io.kadmos.dht.kademlia.ConfigurationQuery;
+import io.kadmos.dht.kademlia.LookupTrace;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.message.Request.FindSlot;
 import io.kadmos.dht.message.Response;
@@ -19,7 +19,7 @@ import io.kadmos.dht.rpc.HandlerRegistry;
  * position, and each node on the way returns the newest configuration that it knows (protocol.md §11). At most one
  * lookup per slot runs at a time. Event loop only.
  */
-public final class SlotLocator {
+public final class SlotLocator implements MemberLookup {
 
     private final SlotTable table;
     private final Membership membership;
@@ -37,8 +37,8 @@ public final class SlotLocator {
         server.on(FindSlot.class, (request, caller, reply) -> reply.accept(find(request.slot())));
     }
 
-    /** Starts a lookup of a slot unless one is running. A newer configuration goes into the slot table. */
-    public void locate(Slot slot) {
+    @Override
+    public void lookUpMembers(Slot slot) {
         if (underWay.add(slot)) {
             ConfigurationQuery query = new ConfigurationQuery(slot, table.space().point(slot));
             membership.lookups().find(query, LookupTrace.NONE, (result, found) -> {

@@ -1,6 +1,6 @@
 package io.kadmos.dht.register;
 
-import static io.kadmos.dht.register.coordinator.Samples.version;
+import static io.kadmos.dht.register.coordinator.write.Samples.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;

@@ -37,7 +37,7 @@ class SlotLocatorTest {
             ConfigurationTransition next = new ConfigurationTransition(cluster.state(SLOT).current(),
                     new Configuration(epoch, cluster.present));
             others.context.table().learn(SLOT, next);
-            locator.locate(SLOT);
+            locator.lookUpMembers(SLOT);
             cluster.pass(TICK);
             assertThat(cluster.state(SLOT).transition()).isEqualTo(next);
         }

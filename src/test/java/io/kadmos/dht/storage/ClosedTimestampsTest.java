@@ -14,7 +14,7 @@ import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 import io.kadmos.dht.runtime.FakeLoop;
 
 class ClosedTimestampsTest {

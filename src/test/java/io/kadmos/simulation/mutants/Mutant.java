@@ -9,39 +9,39 @@ import java.util.stream.Stream;
  */
 enum Mutant {
     /** A read returns the newest record of a quorum that disagrees. */
-    READ_WITHOUT_IDENTITY_ROUND(Shape.ORDINARY, "register.coordinator.ReadWithoutIdentityRoundMutant",
-            "register.coordinator.QuorumRead#responded"),
+    READ_WITHOUT_IDENTITY_ROUND(Shape.ORDINARY, "register.coordinator.read.ReadWithoutIdentityRoundMutant",
+            "register.coordinator.read.QuorumRead#responded"),
     /** A replica accepts a ballot that it promised to reject. */
     PROMISE_IGNORED(Shape.ORDINARY, "register.replica.PromiseIgnoredMutant", "register.replica.Acceptor#accept"),
     /** A gateway does not recognise its own write. */
-    OP_IDS_IGNORED(Shape.ORDINARY, "register.coordinator.OpIdsIgnoredMutant", "record.WriteHistory#find",
-            "register.coordinator.Write#isUntraceable"),
+    OP_IDS_IGNORED(Shape.ORDINARY, "register.coordinator.write.OpIdsIgnoredMutant", "record.WriteHistory#find",
+            "register.coordinator.write.Write#isUntraceable"),
     /** A gateway applies a write again although the write may merely have left the record's write history. */
-    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.GuardOffMutant",
-            "register.coordinator.Write#isUntraceable"),
+    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.write.GuardOffMutant",
+            "register.coordinator.write.Write#isUntraceable"),
     /** A gateway concludes too early that an ACCEPT can no longer take effect. */
-    LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.coordinator.LeftBehindTooEarlyMutant",
-            "register.coordinator.Write#isLeftBehindBy"),
+    LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.coordinator.write.LeftBehindTooEarlyMutant",
+            "register.coordinator.write.Write#isLeftBehindBy"),
     /** A condition is evaluated against what the key held before the write arrived. */
-    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.SeenBeforeMutant",
-            "register.coordinator.KeyQueues#hasWaited"),
+    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.write.SeenBeforeMutant",
+            "register.coordinator.write.KeyQueues#hasWaited"),
     /** An idempotent write leaves the write history without an idempotency record. */
-    IDEMPOTENCY_RECORD_SKIPPED(Shape.ORDINARY, "register.coordinator.IdempotencyRecordSkippedMutant",
-            "register.coordinator.Write#needsIdempotencyRecord"),
+    IDEMPOTENCY_RECORD_SKIPPED(Shape.ORDINARY, "register.coordinator.write.IdempotencyRecordSkippedMutant",
+            "register.coordinator.write.Write#needsIdempotencyRecord"),
     /** A write that was never chosen gets an idempotency record. */
     IDEMPOTENCY_RECORD_TOO_EARLY(Shape.IDEMPOTENCY_RECORD_OF_A_STRAGGLER,
-            "register.coordinator.IdempotencyRecordTooEarlyMutant",
-            "register.coordinator.Promises#areChosen"),
+            "register.coordinator.write.IdempotencyRecordTooEarlyMutant",
+            "register.coordinator.write.Promises#areChosen"),
     /** A gateway reuses one round's lookup of idempotency records in all later rounds. */
     IDEMPOTENCY_RECORD_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS,
-            "register.coordinator.IdempotencyRecordSoughtOnceMutant",
-            "register.coordinator.KnownIdempotencyRecords#isSoughtIn"),
+            "register.coordinator.write.IdempotencyRecordSoughtOnceMutant",
+            "register.coordinator.write.KnownIdempotencyRecords#isSoughtIn"),
     /** A gateway reports a failed condition without an identity round. */
-    FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.FailedFromPrepareAloneMutant",
-            "register.coordinator.Write#decide"),
+    FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.write.FailedFromPrepareAloneMutant",
+            "register.coordinator.write.Write#decide"),
     /** A gateway that finds the key absent ignores its own outstanding ACCEPT. */
-    OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.OwnAcceptOverlookedMutant",
-            "register.coordinator.Write#decide"),
+    OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.write.OwnAcceptOverlookedMutant",
+            "register.coordinator.write.Write#decide"),
     /** A replica acknowledges a write that is not durable yet. */
     RESPONSE_BEFORE_DURABLE(Shape.ORDINARY, "storage.ResponseBeforeDurableMutant", "storage.Rows#store"),
     /** A restart loses promises. */
@@ -64,8 +64,8 @@ enum Mutant {
     /** An absent key counts as accepted at the lowest possible ballot, in every epoch. */
     ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
     /** An expired value is accepted again by a write whose condition failed. */
-    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.coordinator.ExpiredKeptMutant",
-            "register.coordinator.Write#decide"),
+    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.coordinator.write.ExpiredKeptMutant",
+            "register.coordinator.write.Write#decide"),
     /** A sealed replica serves requests in the epoch whose rows it hands over. */
     SEAL_IGNORED(Shape.ORDINARY, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
     /** A member of the next epoch transfers the state from one current member instead of a majority. */
@@ -76,14 +76,15 @@ enum Mutant {
     /** Pre-copied rows are kept although no state transfer confirmed them. */
     PRE_COPY_ROWS_KEPT(Shape.PRE_COPY_KEPT, "storage.PreCopyRowsKeptMutant", "storage.Rows#replaceState"),
     /** A read treats what a quorum accepted in an older epoch as chosen. */
-    OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.coordinator.OlderEpochReadMutant",
-            "register.coordinator.QuorumRead#responded"),
+    OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.coordinator.read.OlderEpochReadMutant",
+            "register.coordinator.read.QuorumRead#responded"),
     /** A gateway does not notice that a new chain began after its write was sent. */
     CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.WriteHistory#createdEpoch"),
     /** A node with a new disk responds as the member with its old disk. */
     DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers"),
     /** A listing trusts a single member about a key. */
-    LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.ListedByOneMutant", "register.coordinator.ListedKey#judge"),
+    LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.listing.ListedByOneMutant",
+            "register.coordinator.listing.ListedKey#judge"),
     /** A subscriber receives a write that only one member has accepted. */
     CHOSEN_BY_ONE(Shape.REPORTED_BY_ONE_MEMBER, "register.watch.ChosenByOneMutant",
             "register.watch.HeardChanges#isChosen"),
@@ -120,9 +121,9 @@ enum Mutant {
     COORDINATOR_FORGOTTEN(Shape.TWO_COORDINATORS, "membership.bootstrap.CoordinatorForgottenMutant",
             "membership.bootstrap.BootstrapMember#follows"),
     /** Ballot and version numbers are reused after a restart and a clock step. */
-    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant",
-            "register.coordinator.GatewayContext#tick",
-            "register.coordinator.GatewayContext#proposer"),
+    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.round.NumbersResetMutant",
+            "register.coordinator.round.GatewayContext#tick",
+            "register.coordinator.round.GatewayContext#proposer"),
     /** A clock adopts any HLC timestamp that it receives. */
     ANY_READING_ADOPTED(Shape.READING_FROM_THE_FUTURE, "record.AnyReadingAdoptedMutant", "record.HybridClock#reaches"),
     /** A node does not learn from its peers that the cluster's HLC timestamps are ahead of all wall clocks. */
@@ -131,8 +132,8 @@ enum Mutant {
     OWN_TIME_TRUSTED(Shape.NODE_YEARS_AHEAD, "membership.clock.OwnTimeTrustedMutant",
             "membership.clock.ClusterTime#time"),
     /** A node expires values by its own wall clock. */
-    OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockEndsMutant",
-            "register.coordinator.GatewayContext#trustedTime"),
+    OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.coordinator.round.OwnClockEndsMutant",
+            "register.coordinator.round.GatewayContext#trustedTime"),
     /** A TTL starts at the node's own wall clock time. */
     OWN_CLOCK_LEASES(Shape.LEASED_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockLeasesMutant",
             "register.coordinator.RegisterClient#endOf"),
@@ -149,15 +150,16 @@ enum Mutant {
     /** Like the previous mutant, but only with more than three members. */
     LARGE_QUORUM_TOO_SMALL(Shape.FIVE_COPIES, "quorum.LargeQuorumTooSmallMutant", "quorum.Votes#of"),
     /** An update is computed from an earlier value of the key. */
-    FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.coordinator.FunctionAppliedOnceMutant",
-            "register.coordinator.Write#decide"),
+    FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.coordinator.write.FunctionAppliedOnceMutant",
+            "register.coordinator.write.Write#decide"),
     /** Batched updates count as one write. */
     JOINT_COUNTS_ONCE(Shape.ORDINARY, "record.JointCountsOnceMutant", "record.AppliedOp#writes"),
     /** A proposer continues from an arbitrary promise instead of the one with the newest record. */
-    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.FirstPromiseTakenMutant",
-            "register.coordinator.Promises#newest"),
+    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.write.FirstPromiseTakenMutant",
+            "register.coordinator.write.Promises#newest"),
     /** A gateway reports "not applied" for a write that it has sent. */
-    SENT_FORGOTTEN(Shape.ORDINARY, "register.coordinator.SentForgottenMutant", "register.coordinator.Write#isSent"),
+    SENT_FORGOTTEN(Shape.ORDINARY, "register.coordinator.write.SentForgottenMutant",
+            "register.coordinator.write.Write#isSent"),
     /** A promise is lost when its row is evicted from memory. */
     DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
     /** A zone may hold any number of copies of a slot. */
@@ -199,8 +201,8 @@ enum Mutant {
     OPEN_READ_BEFORE_PREPARE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadBeforePrepareMutant",
             "register.coordinator.RegisterClient#commit"),
     /** A commit reads the upload record in its first round only. */
-    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadOnceMutant",
-            "register.coordinator.Write#isSameRound"),
+    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.coordinator.write.OpenReadOnceMutant",
+            "register.coordinator.write.Write#isSameRound"),
     /** A collector declares an upload dead after an ordinary read. */
     DEAD_BY_PLAIN_READ(Shape.PAUSED_COMMIT, "register.coordinator.DeadByPlainReadMutant",
             "register.coordinator.RegisterClient#settle"),
@@ -246,8 +248,8 @@ enum Mutant {
     COPY_AFTER_WRITE(Shape.HISTORY_WITH_CRASHES, "register.CopyAfterWriteMutant",
             "register.ArchivingWrite#replace"),
     /** A member that responds twice is counted twice. */
-    MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.MemberCountedTwiceMutant",
-            "register.coordinator.Proposal#onAcceptResponse",
+    MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.write.MemberCountedTwiceMutant",
+            "register.coordinator.write.Proposal#onAcceptResponse",
             "quorum.Votes#grant", "quorum.Votes#granted");
 
     private static final String CORE = "io.kadmos.dht.";

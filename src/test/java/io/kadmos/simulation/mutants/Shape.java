@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
-import io.kadmos.dht.register.coordinator.IdempotencyRecordCases;
-import io.kadmos.dht.register.coordinator.SentCases;
+import io.kadmos.dht.register.coordinator.write.IdempotencyRecordCases;
+import io.kadmos.dht.register.coordinator.write.SentCases;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
 import io.kadmos.simulation.Simulation;

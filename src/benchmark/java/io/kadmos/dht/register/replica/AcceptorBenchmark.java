@@ -7,7 +7,7 @@ import org.openjdk.jmh.annotations.State;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.SampleRows;
 

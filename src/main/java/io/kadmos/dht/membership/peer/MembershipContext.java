@@ -2,7 +2,7 @@ package io.kadmos.dht.membership.peer;
 
 import java.util.random.RandomGenerator;
 
-import io.kadmos.dht.lookup.LookupDriver;
+import io.kadmos.dht.kademlia.LookupDriver;
 import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.rpc.Caller;

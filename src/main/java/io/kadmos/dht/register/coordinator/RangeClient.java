@@ -11,6 +11,12 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.coordinator.listing.KeyChangesPage;
+import io.kadmos.dht.register.coordinator.listing.KeyChangesRun;
+import io.kadmos.dht.register.coordinator.listing.RangeContext;
+import io.kadmos.dht.register.coordinator.listing.RangeRun;
+import io.kadmos.dht.register.coordinator.round.AsyncSemaphore;
+import io.kadmos.dht.register.coordinator.round.Deadline;
 
 /**
  * Lists keys in order for clients, across all slots (protocol.md R21). Only a few listings run at once, since each

@@ -40,8 +40,28 @@ import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.dht.register.coordinator.Operation.Result;
-import io.kadmos.dht.register.coordinator.ProposalRun.Ending;
+import io.kadmos.dht.register.coordinator.listing.ListRun;
+import io.kadmos.dht.register.coordinator.read.AnyCopyRead;
+import io.kadmos.dht.register.coordinator.read.ReadRun;
+import io.kadmos.dht.register.coordinator.round.AsyncSemaphore;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.Permit;
+import io.kadmos.dht.register.coordinator.round.PreferredMembers;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+import io.kadmos.dht.register.coordinator.round.RoundCount;
+import io.kadmos.dht.register.coordinator.round.RoundLog;
+import io.kadmos.dht.register.coordinator.write.CommitGuard;
+import io.kadmos.dht.register.coordinator.write.DiscardCorruptRows;
+import io.kadmos.dht.register.coordinator.write.IdentityRound;
+import io.kadmos.dht.register.coordinator.write.JointUpdate;
+import io.kadmos.dht.register.coordinator.write.KeyQueues;
+import io.kadmos.dht.register.coordinator.write.Operation;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
+import io.kadmos.dht.register.coordinator.write.ProposalRun;
+import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
+import io.kadmos.dht.register.coordinator.write.SettlingRound;
+import io.kadmos.dht.register.coordinator.write.Write;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotLocator;
@@ -87,7 +107,7 @@ public final class RegisterClient {
     public RegisterClient(SlotContext slots, SlotLocator locator, PreferredMembers members,
             RegisterSettings settings, Supplier<TrustedTime> time, BooleanSupplier isRestored) {
         this.isRestored = isRestored;
-        this.gateway = new GatewayContext(slots.table(), locator::locate, members, slots.clock(), slots.loop(),
+        this.gateway = new GatewayContext(slots.table(), locator, members, slots.clock(), slots.loop(),
                 slots.random(),
                 new RoundCount(slots.events()), slots.random().nextLong(),
                 new AsyncSemaphore(settings.largestValuesUnderWay()),

@@ -20,7 +20,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.UploadId;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
 

@@ -20,8 +20,8 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.dht.register.coordinator.CommitGuard;
 import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.coordinator.write.CommitGuard;
 import io.kadmos.dht.register.large.UploadRecord.State;
 import io.kadmos.dht.runtime.EventLoop;
 

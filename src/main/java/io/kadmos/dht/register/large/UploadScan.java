@@ -9,7 +9,7 @@ import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.register.LargeValueSettings;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.UploadIndex;
 

@@ -17,7 +17,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.HandlerRegistry;
 
 /**

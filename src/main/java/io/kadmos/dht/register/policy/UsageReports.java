@@ -21,7 +21,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.UsageReport;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
 

@@ -15,7 +15,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.CallResult;
 
 /**

@@ -23,7 +23,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.Roster.Duty;
 

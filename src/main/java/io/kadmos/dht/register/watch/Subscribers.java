@@ -18,9 +18,9 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Subscriber.End;
 import io.kadmos.dht.register.WatchHandle;
-import io.kadmos.dht.register.coordinator.GatewayContext;
 import io.kadmos.dht.register.coordinator.RangeClient;
 import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 
 /**
  * Delivers key changes to subscribers. Each receives the latest state of every watched key, whichever nodes fail, join

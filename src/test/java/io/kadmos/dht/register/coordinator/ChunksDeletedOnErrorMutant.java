@@ -11,6 +11,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.coordinator.write.CommitGuard;
 
 /** Mutant: a gateway deletes the chunks of a commit whose outcome is unknown. */
 final class ChunksDeletedOnErrorMutant {

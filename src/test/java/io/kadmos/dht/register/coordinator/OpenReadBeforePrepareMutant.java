@@ -8,6 +8,7 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.coordinator.write.CommitGuard;
 
 /** Mutant: a gateway reads the upload record before the first phase of the commit. */
 final class OpenReadBeforePrepareMutant {

@@ -1,17 +1,17 @@
 package io.kadmos.dht.register.coordinator;
 
-import static io.kadmos.dht.register.coordinator.Samples.A;
-import static io.kadmos.dht.register.coordinator.Samples.B;
-import static io.kadmos.dht.register.coordinator.Samples.C;
-import static io.kadmos.dht.register.coordinator.Samples.held;
-import static io.kadmos.dht.register.coordinator.Samples.record;
-import static io.kadmos.dht.register.coordinator.Samples.tombstone;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.EXPIRED;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.PAUSE;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.current;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.listed;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.row;
+import static io.kadmos.dht.register.coordinator.write.Samples.A;
+import static io.kadmos.dht.register.coordinator.write.Samples.B;
+import static io.kadmos.dht.register.coordinator.write.Samples.C;
+import static io.kadmos.dht.register.coordinator.write.Samples.held;
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
+import static io.kadmos.dht.register.coordinator.write.Samples.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -34,6 +34,7 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.coordinator.listing.KeyChangesPage;
 
 class RangeClientTest {
 

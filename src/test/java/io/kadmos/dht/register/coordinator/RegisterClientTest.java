@@ -1,14 +1,5 @@
 package io.kadmos.dht.register.coordinator;
 
-import static io.kadmos.dht.register.coordinator.Samples.A;
-import static io.kadmos.dht.register.coordinator.Samples.B;
-import static io.kadmos.dht.register.coordinator.Samples.C;
-import static io.kadmos.dht.register.coordinator.Samples.NEWER;
-import static io.kadmos.dht.register.coordinator.Samples.TIME;
-import static io.kadmos.dht.register.coordinator.Samples.held;
-import static io.kadmos.dht.register.coordinator.Samples.put;
-import static io.kadmos.dht.register.coordinator.Samples.record;
-import static io.kadmos.dht.register.coordinator.Samples.version;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.EXPIRED;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.KEY;
@@ -16,6 +7,15 @@ import static io.kadmos.dht.register.coordinator.ScriptedGateway.NOTHING;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.PERMITS;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.PROMISE;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.current;
+import static io.kadmos.dht.register.coordinator.write.Samples.A;
+import static io.kadmos.dht.register.coordinator.write.Samples.B;
+import static io.kadmos.dht.register.coordinator.write.Samples.C;
+import static io.kadmos.dht.register.coordinator.write.Samples.NEWER;
+import static io.kadmos.dht.register.coordinator.write.Samples.TIME;
+import static io.kadmos.dht.register.coordinator.write.Samples.held;
+import static io.kadmos.dht.register.coordinator.write.Samples.put;
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
+import static io.kadmos.dht.register.coordinator.write.Samples.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -35,6 +35,8 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.coordinator.round.AsyncSemaphore;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.rpc.CallResult;
 
 class RegisterClientTest {

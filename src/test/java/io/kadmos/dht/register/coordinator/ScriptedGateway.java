@@ -1,12 +1,12 @@
 package io.kadmos.dht.register.coordinator;
 
-import static io.kadmos.dht.register.coordinator.Samples.A;
-import static io.kadmos.dht.register.coordinator.Samples.B;
-import static io.kadmos.dht.register.coordinator.Samples.CONFIGURATION;
-import static io.kadmos.dht.register.coordinator.Samples.NOW;
-import static io.kadmos.dht.register.coordinator.Samples.TIME;
-import static io.kadmos.dht.register.coordinator.Samples.ballot;
-import static io.kadmos.dht.register.coordinator.Samples.record;
+import static io.kadmos.dht.register.coordinator.write.Samples.A;
+import static io.kadmos.dht.register.coordinator.write.Samples.B;
+import static io.kadmos.dht.register.coordinator.write.Samples.CONFIGURATION;
+import static io.kadmos.dht.register.coordinator.write.Samples.NOW;
+import static io.kadmos.dht.register.coordinator.write.Samples.TIME;
+import static io.kadmos.dht.register.coordinator.write.Samples.ballot;
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -37,30 +37,33 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.rpc.CallResult;
 
 /** A gateway in virtual time whose requests the test responds to one by one. It contacts A and B first, then C. */
-final class ScriptedGateway {
+public final class ScriptedGateway {
 
-    static final Key KEY = Key.of("k");
-    static final Call CALL = Call.within(ofSeconds(10));
+    public static final Key KEY = Key.of("k");
+    public static final Call CALL = Call.within(ofSeconds(10));
     /** The time after which a response is overdue. */
-    static final Duration OVERDUE = Duration.ofNanos(RoundTripEstimator.START_NANOS);
+    public static final Duration OVERDUE = Duration.ofNanos(RoundTripEstimator.START_NANOS);
     /** The longest backoff before a second round. */
-    static final Duration PAUSE = ofMillis(40);
-    static final int PERMITS = 8;
-    static final Response NOTHING = current(ReplicaValue.NOTHING);
-    static final Response PROMISE = new Response.Promised(null, null, false);
-    static final StoredRecord EXPIRED = record(ballot(1), 1, "over", NOW.toEpochMilli());
+    public static final Duration PAUSE = ofMillis(40);
+    public static final int PERMITS = 8;
+    public static final Response NOTHING = current(ReplicaValue.NOTHING);
+    public static final Response PROMISE = new Response.Promised(null, null, false);
+    public static final StoredRecord EXPIRED = record(ballot(1), 1, "over", NOW.toEpochMilli());
 
-    final RegisterClient registers;
+    public final RegisterClient registers;
     final RangeClient ranges;
     /** For runs that a test starts itself. */
-    final GatewayContext context;
+    public final GatewayContext context;
     /** The slots whose members those runs have looked up. */
-    final List<Slot> sought = new ArrayList<>();
+    public final List<Slot> sought = new ArrayList<>();
     /** The members that were queried for newer configurations. */
-    final List<Member> compared = new ArrayList<>();
+    public final List<Member> compared = new ArrayList<>();
     private final FakeNetwork stage = new FakeNetwork(1);
     private final List<SentRequest> asked = new ArrayList<>();
     private final List<SentRequest> open = new ArrayList<>();
@@ -80,52 +83,52 @@ final class ScriptedGateway {
     }
 
     /** A gateway that knows two slots, both with the sample configuration. */
-    static ScriptedGateway bootstrapped() {
+    public static ScriptedGateway bootstrapped() {
         ScriptedGateway gateway = new ScriptedGateway(TIME);
         gateway.context.table().adopt(new BootstrapRecord(CONFIGURATION.members(), 3, new SlotSpace(1)));
         gateway.learn(new ConfigurationTransition(null, CONFIGURATION));
         return gateway;
     }
 
-    static Response current(ReplicaValue held) {
+    public static Response current(ReplicaValue held) {
         return new Response.Current(held.header(), held.body());
     }
 
-    static Response promised(ReplicaValue held) {
+    public static Response promised(ReplicaValue held) {
         return new Response.Promised(held.header(), held.body(), false);
     }
 
-    static KeyEntry row(String key, StoredRecord stored) {
+    public static KeyEntry row(String key, StoredRecord stored) {
         return new KeyEntry(Key.of(key), Summary.of(stored));
     }
 
     /** A complete listing of a range, from a node that serves the slots that the gateway expects. */
-    static KeysListed listed(KeyEntry... rows) {
+    public static KeysListed listed(KeyEntry... rows) {
         return new KeysListed(null, List.of(rows), null);
     }
 
-    void learn(ConfigurationTransition ofBothSlots) {
+    public void learn(ConfigurationTransition ofBothSlots) {
         context.table().learn(new Slot(0), ofBothSlots);
         context.table().learn(new Slot(1), ofBothSlots);
     }
 
-    void suspect(Member member) {
+    public void suspect(Member member) {
         node.suspected.add(member.node());
     }
 
-    Deadline deadline() {
+    public Deadline deadline() {
         return Deadline.of(CALL, stage);
     }
 
     /** Simulates other operations that acquire and hold the given number of permits for large values. */
-    void takePermits(int count) {
+    public void takePermits(int count) {
         for (int i = 0; i < count; i++) {
             context.permits().acquire(deadline(), () -> {}, () -> {});
         }
     }
 
     /** Each of these members responds to its latest pending request. */
-    void reply(Response response, Member... members) {
+    public void reply(Response response, Member... members) {
         for (Member member : members) {
             end(new CallResult.Responded(response, Duration.ZERO), member);
         }
@@ -137,28 +140,28 @@ final class ScriptedGateway {
     }
 
     /** A quorum responds with this promise, and then accepts the proposal. */
-    void grant(Response promise) {
+    public void grant(Response promise) {
         reply(promise, A, B);
         reply(new Accepted(), A, B);
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         stage.run(time);
     }
 
     /** All requests sent to a member so far. */
-    List<Request> askedOf(Member member) {
+    public List<Request> askedOf(Member member) {
         return asked.stream().filter(sentRequest -> sentRequest.to.equals(member.node())).map(SentRequest::request)
                 .toList();
     }
 
     /** The latest request to a member, which must be of this type. */
-    <R extends Request> R latest(Member member, Class<R> kind) {
+    public <R extends Request> R latest(Member member, Class<R> kind) {
         return kind.cast(askedOf(member).getLast());
     }
 
     /** The phase and outcome of each round that was counted in the metrics. */
-    List<String> rounds() {
+    public List<String> rounds() {
         return node.events.stream().<String>mapMulti((event, each) -> {
             if (event instanceof RoundEnded(var phase, var end)) {
                 each.accept(phase + " " + end);

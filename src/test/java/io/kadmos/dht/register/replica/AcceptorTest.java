@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.replica;
 
-import static io.kadmos.dht.register.coordinator.Samples.ballot;
-import static io.kadmos.dht.register.coordinator.Samples.record;
+import static io.kadmos.dht.register.coordinator.write.Samples.ballot;
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.SplittableRandom;
@@ -14,7 +14,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 import io.kadmos.dht.register.replica.Acceptor.Verdict;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.SampleRows;

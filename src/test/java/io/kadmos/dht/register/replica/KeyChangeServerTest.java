@@ -22,7 +22,7 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.Rows;

@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.replica;
 
-import static io.kadmos.dht.register.coordinator.Samples.EPOCH;
-import static io.kadmos.dht.register.coordinator.Samples.record;
+import static io.kadmos.dht.register.coordinator.write.Samples.EPOCH;
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.kadmos.dht.register.upkeep;
 
-import static io.kadmos.dht.register.coordinator.Samples.record;
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.ReplicaFixture;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 
 /**
  * Property test: the durable promise ceiling covers every row, however the row reaches a node and however far ahead its

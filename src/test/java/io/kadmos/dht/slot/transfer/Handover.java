@@ -18,7 +18,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 
 /**
  * Two nodes of a {@link ThreeReplicaFixture}: the source is the only member of all slots, and hands their rows over to

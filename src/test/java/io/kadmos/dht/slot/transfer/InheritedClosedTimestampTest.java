@@ -23,7 +23,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ReplicaFixture;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 
 /**
  * Tests a subscriber that got its resume position from a slot's previous member, and resumes after a joining replica

@@ -21,7 +21,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.coordinator.Samples;
+import io.kadmos.dht.register.coordinator.write.Samples;
 import io.kadmos.dht.storage.Rows;
 
 class TransferServerTest {

@@ -1,0 +1,80 @@
+package io.kadmos.dht.register.coordinator.listing;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+
+/**
+ * Reads the keys that a listing cannot decide, a few at a time, and keeps only the metadata that the listing returns.
+ * It calls its listener once. Event loop only.
+ */
+final class KeysToRead {
+
+    /** Enough to share disk syncs, but few compared with client requests. */
+    private static final int AT_ONCE = 32;
+
+    private final RangeContext context;
+    private final Deadline deadline;
+    private final Consumer<Map<Key, Resolution>> done;
+    private final Map<Key, Resolution> replies = new HashMap<>();
+    private int open;
+
+    /** The result of reading a key. */
+    sealed interface Resolution {
+
+        /** The key has a value, or none. */
+        record Known(Optional<Found> value) implements Resolution {}
+
+        /** The read failed. */
+        record Unknown(NotApplied.Reason reason) implements Resolution {}
+    }
+
+    KeysToRead(RangeContext context, Deadline deadline, Consumer<Map<Key, Resolution>> done) {
+        this.context = context;
+        this.deadline = deadline;
+        this.done = done;
+    }
+
+    void read(List<Key> keys) {
+        open = keys.size();
+        if (keys.isEmpty()) {
+            done.accept(replies);
+            return;
+        }
+        Iterator<Key> left = keys.iterator();
+        for (int i = 0; i < Math.min(AT_ONCE, keys.size()); i++) {
+            readNext(left);
+        }
+    }
+
+    /** Each read continues in a new event loop task, since a read may complete before its method returns. */
+    private void readNext(Iterator<Key> left) {
+        if (left.hasNext()) {
+            Key key = left.next();
+            context.reader().read(key, deadline, outcome -> {
+                replies.put(key, reply(key, outcome));
+                context.gateway().loop().execute(() -> readNext(left));
+                if (--open == 0) {
+                    done.accept(replies);
+                }
+            });
+        }
+    }
+
+    private static Resolution reply(Key key, ReadOutcome outcome) {
+        return switch (outcome) {
+            case NotApplied(var reason) -> new Resolution.Unknown(reason);
+            case Read(var value) -> new Resolution.Known(value.map(held -> Found.of(key, held)));
+        };
+    }
+}

@@ -1,0 +1,245 @@
+package io.kadmos.dht.register.coordinator.listing;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.coordinator.listing.ListedKey.Verdict;
+import io.kadmos.dht.slot.Roster;
+import io.kadmos.dht.slot.Roster.Duty;
+import io.kadmos.dht.slot.SlotTable;
+
+/**
+ * Collects the responses of nodes for a key range. A response counts for the slots that its node served while producing
+ * it, in their epochs. So while slots move, responses from different moments of one listing can be combined. Pure,
+ * except that it reads configurations from the slot table. Event loop only.
+ */
+final class RangeResponses {
+
+    /** A node that is asked again may cover different slots than before. */
+    private static final int KEPT_OF_A_NODE = 3;
+    private static final Comparator<KeyEntry> BY_KEY = (one, other) -> one.key().compareTo(other.key());
+
+    private final SlotTable table;
+    private final KeyRange range;
+    private final boolean reportsGone;
+    /** By node, latest response first. */
+    private final Map<Id, Deque<ReplicaPage>> replies = new LinkedHashMap<>();
+
+    private record ReplicaPage(Map<Slot, Integer> epochs, List<KeyEntry> rows, @Nullable Bytes until) {
+
+        private @Nullable KeyEntry row(Key key) {
+            int index = Collections.binarySearch(rows, new KeyEntry(key, null), BY_KEY);
+            return index < 0 ? null : rows.get(index);
+        }
+
+        private boolean speaksFor(Slot slot, int epoch) {
+            Integer served = epochs.get(slot);
+            return served != null && served == epoch;
+        }
+    }
+
+    /**
+     * A key that has or may have a value.
+     *
+     * @param folder the folder under which it is listed; null if there is none
+     * @param endsFolder whether a node omitted the remaining keys of the folder
+     */
+    record Candidate(Key key, Verdict verdict, @Nullable Bytes folder, boolean endsFolder) {
+
+        /** The value, if the verdict says that there is one. */
+        Optional<Found> found() {
+            return verdict instanceof Verdict.Value(Summary summary)
+                    ? Optional.of(Found.of(key, summary))
+                    : Optional.empty();
+        }
+    }
+
+    /** The beginning of a range, up to a point; to its end if that is null. */
+    record Merged(List<Candidate> candidates, @Nullable Bytes until) {
+
+        /**
+         * An expired value must be read, which writes its tombstone, before it is reported as gone (protocol.md G5).
+         */
+        List<Key> toRead(TrustedTime now) {
+            return candidates.stream().filter(candidate -> switch (candidate.verdict()) {
+                case Verdict.Open() -> true;
+                case Verdict.Value(var value) -> value.header().isExpiredAt(now);
+                case Verdict.Nothing _ -> false;
+            }).map(Candidate::key).toList();
+        }
+    }
+
+    /**
+     * @param reportsGone whether deleted and expired keys are candidates too
+     */
+    RangeResponses(SlotTable table, KeyRange range, boolean reportsGone) {
+        this.table = table;
+        this.range = range;
+        this.reportsGone = reportsGone;
+    }
+
+    /** Adds a response. Returns whether the node knows a later epoch of some slot than this node does. */
+    boolean take(Duty asked, KeysListed listed) {
+        List<SlotEpoch> reported = listed.served();
+        Map<Slot, Integer> epochs = reported == null ? asked.epochs() : Roster.epochs(reported);
+        List<KeyEntry> rows = new ArrayList<>(listed.rows());
+        rows.sort(BY_KEY);
+        Deque<ReplicaPage> ofNode = replies.computeIfAbsent(asked.member().node(), _ -> new ArrayDeque<>());
+        ofNode.addFirst(new ReplicaPage(epochs, rows, listed.until()));
+        if (ofNode.size() > KEPT_OF_A_NODE) {
+            ofNode.removeLast();
+        }
+        return reported != null && reported.stream().anyMatch(this::isNews);
+    }
+
+    private boolean isNews(SlotEpoch reported) {
+        return table.configuration(reported.slot())
+                .filter(known -> Integer.compareUnsigned(reported.epoch(), known.epoch()) > 0).isPresent();
+    }
+
+    /** The slots for which no majority of the members has responded yet. */
+    List<Slot> missing() {
+        if (table.roster().duties().stream().allMatch(this::isDone)) {
+            return List.of();
+        }
+        return IntStream.range(0, table.space().count()).mapToObj(Slot::new).filter(slot -> !isHeard(slot)).toList();
+    }
+
+    /** Whether a member's responses cover all of its slots, as they do when no slot is moving. */
+    private boolean isDone(Duty duty) {
+        Deque<ReplicaPage> ofNode = replies.get(duty.member().node());
+        return ofNode != null && ofNode.getFirst().epochs().equals(duty.epochs());
+    }
+
+    private boolean isHeard(Slot slot) {
+        return table.configuration(slot).filter(configuration -> Votes
+                .cast(configuration, member -> reply(member, slot, configuration.epoch()) != null).isWon())
+                .isPresent();
+    }
+
+    private @Nullable ReplicaPage reply(Member member, Slot slot, int epoch) {
+        for (ReplicaPage reply : replies.getOrDefault(member.node(), new ArrayDeque<>())) {
+            if (reply.speaksFor(slot, epoch)) {
+                return reply;
+            }
+        }
+        return null;
+    }
+
+    /** The first keys of the range that may have a value, up to a limit. A folder counts as one entry. */
+    Merged merge(int most) {
+        Bytes horizon = horizon();
+        List<Candidate> found = new ArrayList<>();
+        Bytes next = range.from();
+        for (Key key : keys()) {
+            Bytes point = Bytes.wrap(key.utf8());
+            if (horizon != null && KeyRange.compare(point, horizon) >= 0) {
+                break;
+            }
+            if (KeyRange.compare(point, next) < 0) {
+                continue; // already evaluated, or in a folder that is already listed
+            }
+            Candidate candidate = judge(key);
+            boolean isNothing = !reportsGone && candidate.verdict() instanceof Verdict.Nothing;
+            if (!isNothing && found.size() == most) {
+                return new Merged(found, next);
+            }
+            next = KeyRange.behind(key);
+            if (!isNothing) {
+                found.add(candidate);
+                next = candidate.folder() != null && candidate.endsFolder()
+                        ? KeyRange.behindAll(candidate.folder())
+                        : next;
+            } else if (candidate.endsFolder()) {
+                return new Merged(found, next);
+            }
+        }
+        return new Merged(found, horizon);
+    }
+
+    private Candidate judge(Key key) {
+        Slot slot = table.slotOf(key);
+        Bytes folder = range.folder(key);
+        Verdict verdict = table.configuration(slot)
+                .map(configuration -> ListedKey.judge(configuration, reported(key, slot, configuration)))
+                .orElseGet(Verdict.Open::new);
+        return new Candidate(key, verdict, folder, folder != null && isValueSomewhere(key));
+    }
+
+    private Map<Member, Optional<Summary>> reported(Key key, Slot slot, Configuration configuration) {
+        Map<Member, Optional<Summary>> reported = new LinkedHashMap<>();
+        for (Member member : configuration.members()) {
+            ReplicaPage reply = reply(member, slot, configuration.epoch());
+            KeyEntry row = reply == null ? null : reply.row(key);
+            boolean isReported = row == null ? !reportsGone : row.summary() != null; // an older row is left out, too
+            if (reply != null && isReported) {
+                reported.put(member, Optional.ofNullable(row).map(KeyEntry::summary));
+            }
+        }
+        return reported;
+    }
+
+    private boolean isValueSomewhere(Key key) {
+        return replies.values().stream().flatMap(Deque::stream).map(reply -> reply.row(key))
+                .anyMatch(row -> row != null && row.mayHaveValue());
+    }
+
+    /** The keys to evaluate, in order. Each response is already sorted, so sorting merges them. */
+    private List<Key> keys() {
+        List<KeyEntry> rows = new ArrayList<>();
+        replies.values().forEach(ofNode -> ofNode.forEach(reply -> rows.addAll(reply.rows())));
+        rows.sort(BY_KEY);
+        Collection<Duty> duties = table.roster().duties();
+        boolean hasOnePageOfEachMember = duties.stream().allMatch(this::isDone)
+                && replies.values().stream().mapToInt(Deque::size).sum() == replies.size()
+                && replies.size() == duties.size();
+        List<Key> keys = new ArrayList<>();
+        int first = 0;
+        for (int end = 1; end <= rows.size(); end++) {
+            if (end == rows.size() || !rows.get(end).key().equals(rows.get(first).key())) {
+                if (reportsGone || !hasOnePageOfEachMember || !isDeletedEverywhere(rows.subList(first, end))) {
+                    keys.add(rows.get(first).key());
+                }
+                first = end;
+            }
+        }
+        return keys;
+    }
+
+    /** Whether all members hold the same tombstone, for which {@link ListedKey} would find nothing at a higher cost. */
+    private boolean isDeletedEverywhere(List<KeyEntry> copies) {
+        KeyEntry first = copies.getFirst();
+        return !first.mayHaveValue() && Collections.frequency(copies, first) == table
+                .configuration(table.slotOf(first.key())).map(slot -> slot.members().size()).orElse(0);
+    }
+
+    /** The point after which some response has no information; null if all reach the end of the range. */
+    private @Nullable Bytes horizon() {
+        return replies.values().stream().flatMap(Deque::stream).flatMap(reply -> Optional.ofNullable(reply.until())
+                .stream()).min(KeyRange::compare).orElse(null);
+    }
+}

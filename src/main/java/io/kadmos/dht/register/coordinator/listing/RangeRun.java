@@ -1,0 +1,141 @@
+package io.kadmos.dht.register.coordinator.listing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.RangeOutcome;
+import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.RangePage.Entry;
+import io.kadmos.dht.register.RangePage.Folder;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.coordinator.listing.KeysToRead.Resolution;
+import io.kadmos.dht.register.coordinator.listing.RangeResponses.Candidate;
+import io.kadmos.dht.register.coordinator.listing.RangeResponses.Merged;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+
+/**
+ * Lists the first keys of some ranges, range by range. It queries all nodes, reads the keys on which their responses
+ * differ, and queries a second time if the page is not full (protocol.md R21). It calls its listener once. Event loop
+ * only.
+ */
+public final class RangeRun {
+
+    /** After this many surveys, a partial page is returned. An empty page is not, while time remains. */
+    private static final int SURVEYS_OF_A_PART = 2;
+
+    private final RangeContext context;
+    private final KeyRanges asked;
+    private final int limit;
+    private final Deadline deadline;
+    private final Consumer<RangeOutcome> done;
+    private final List<Entry> entries = new ArrayList<>();
+    private KeyRanges left;
+    private int surveys;
+
+    public RangeRun(RangeContext context, KeyRanges asked, int limit, Deadline deadline, Consumer<RangeOutcome> done) {
+        this.context = context;
+        this.asked = asked;
+        this.limit = limit;
+        this.deadline = deadline;
+        this.done = done;
+        this.left = asked;
+    }
+
+    /** Starts the run, which reports its outcome once. */
+    public void start() {
+        if (left.isEmpty()) {
+            done.accept(new RangePage(entries, null));
+            return;
+        }
+        surveys++;
+        int most = limit - entries.size();
+        RangeSurvey survey = new RangeSurvey(context, left.first(), most, 0, deadline);
+        survey.start(heard -> heard.ifPresentOrElse(replies -> {
+            Merged merged = replies.merge(most);
+            new KeysToRead(context, deadline, reads -> take(merged, reads))
+                    .read(merged.toRead(context.gateway().trustedTime()));
+        }, () -> end(survey.obstacle())));
+    }
+
+    private void take(Merged merged, Map<Key, Resolution> reads) {
+        Bytes next = left.first().from();
+        for (Candidate candidate : merged.candidates()) {
+            Bytes behind = KeyRange.behind(candidate.key());
+            if (KeyRange.compare(behind, next) <= 0) {
+                continue; // in a folder that is already listed
+            }
+            if (reads.get(candidate.key()) instanceof Resolution.Unknown(var reason)) {
+                left = left.from(next);
+                end(reason);
+                return;
+            }
+            Optional<Found> found = reads.get(candidate.key()) instanceof Resolution.Known(var value)
+                    ? value
+                    : candidate.found();
+            next = found.map(value -> addToPage(value, candidate)).orElse(behind);
+            if (found.isEmpty() && candidate.endsFolder()) {
+                proceed(next); // some nodes omitted the remaining keys of the folder
+                return;
+            }
+        }
+        proceed(KeyRange.max(next, merged.until() == null ? left.first().end() : merged.until()));
+    }
+
+    /** Adds a key or its folder to the page, and returns the point after it. */
+    private Bytes addToPage(Found found, Candidate candidate) {
+        Bytes folder = candidate.folder();
+        if (folder == null) {
+            entries.add(found);
+            return KeyRange.behind(candidate.key());
+        }
+        Bytes behind = KeyRange.behindAll(folder);
+        entries.add(new Folder(KeyRange.lastBefore(behind)));
+        return behind;
+    }
+
+    private void proceed(Bytes next) {
+        int parts = left.parts().size();
+        left = left.from(next);
+        surveys = left.parts().size() == parts ? surveys : 0;
+        boolean isEnough = entries.size() == limit || (surveys >= SURVEYS_OF_A_PART && !entries.isEmpty());
+        if (isEnough || deadline.hasPassed()) {
+            end(Reason.NO_QUORUM);
+        } else {
+            start();
+        }
+    }
+
+    /** Returns the partial page, or the failure reason if the listing made no progress. */
+    private void end(Reason reason) {
+        if (left.isEmpty()) {
+            done.accept(new RangePage(entries, null));
+        } else {
+            done.accept(next().<RangeOutcome>map(next -> new RangePage(entries, next))
+                    .orElseGet(() -> new NotApplied(reason)));
+        }
+    }
+
+    /**
+     * The key or folder after which the rest of the range starts, if any. A key with the same name as its folder cannot
+     * be used, because it would denote the whole folder. The listing then continues after the page's last entry.
+     */
+    private Optional<String> next() {
+        if (left.equals(asked)) {
+            return Optional.empty();
+        }
+        String last = KeyRange.lastBefore(left.first().from());
+        return asked.after(last).equals(left)
+                ? Optional.of(last)
+                : Optional.of(entries).filter(reported -> !reported.isEmpty())
+                        .map(reported -> reported.getLast().name());
+    }
+}

@@ -1,0 +1,25 @@
+package io.kadmos.dht.register.coordinator.round;
+
+import io.kadmos.dht.id.Id;
+
+/** What a node knows about the disk space of the live nodes, including itself (protocol.md S2). Event loop only. */
+public interface ClusterSpace {
+
+    /** The knowledge of a node that has no reports. */
+    ClusterSpace UNKNOWN = new ClusterSpace() {};
+
+    /** Whether another node's latest report says that its disk is full. */
+    default boolean isFull(Id node) {
+        return false;
+    }
+
+    /** Whether some node needs the space of its garbage now. */
+    default boolean isShort() {
+        return false;
+    }
+
+    /** Whether a write should wait for space, because no disk is known to be full of live data. */
+    default boolean isBeingFreed() {
+        return false;
+    }
+}

@@ -1,0 +1,60 @@
+package io.kadmos.dht.register.coordinator.round;
+
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.UploadId;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.slot.MemberLookup;
+import io.kadmos.dht.slot.SlotTable;
+
+/**
+ * The dependencies that the operations of a gateway share. Event loop only.
+ *
+ * @param kademlia looks up the current members of a slot when those of the known configuration do not respond
+ * @param members how the gateway reaches members
+ * @param rounds observes the rounds of all operations
+ * @param proposer a random number generated at process start, part of its ballots and versions (protocol.md R1)
+ * @param permits acquired by operations before they request values of any size
+ * @param time the time by which this node decides what has expired
+ */
+public record GatewayContext(SlotTable table, MemberLookup kademlia, PreferredMembers members, HybridClock clock,
+        EventLoop loop, RandomGenerator random, RoundTrace rounds, long proposer, AsyncSemaphore permits,
+        Supplier<TrustedTime> time, Consumer<NodeEvent> events) {
+
+    /** The same context with a different observer of rounds. */
+    public GatewayContext tracedBy(RoundTrace trace) {
+        return new GatewayContext(table, kademlia, members, clock, loop, random, trace, proposer, permits, time,
+                events);
+    }
+
+    /** The time by which every operation, and whatever else this node does, decides what has expired. */
+    public TrustedTime trustedTime() {
+        return time.get();
+    }
+
+    /** The version for a write that this node receives now. */
+    public Version version() {
+        return trustedTime().instant().isPresent()
+                ? new Version(tick(), proposer())
+                : Version.undated(tick(), proposer());
+    }
+
+    /** A new upload ID whose upload record is in the slot of a key (protocol.md L1). */
+    public UploadId newUploadId(Key key) {
+        Slot slot = table.slotOf(key);
+        return UploadId.of(version(), id -> table.space().slotOf(id).equals(slot));
+    }
+
+    /** A new HLC timestamp. The clock never returns the same timestamp twice (protocol.md R1). */
+    public long tick() {
+        return clock.tick(loop.wallTime());
+    }
+}

@@ -1,0 +1,163 @@
+package io.kadmos.dht.register.coordinator.round;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.rpc.Rpc;
+
+/**
+ * Sends a gateway's requests to the members of a slot at their current addresses, fastest first. Liveness decides which
+ * member is asked first, never whose vote counts (protocol.md C1). Event loop only.
+ */
+public final class PreferredMembers {
+
+    /** A response is always overdue after the remaining time divided by this number. */
+    private static final int TIMEOUT_DIVISOR = 4;
+
+    private static final int SAME_ZONE = 1;
+    private static final int OTHER_ZONE = 2;
+    private static final int OVERDUE = 3;
+    private static final int SUSPECTED = 4;
+
+    private final Comparator<Member> quickest = this::compare;
+    private final Id self;
+    private final MemberCalls calls;
+    private final Rpc rpc;
+    private final Predicate<Id> suspected;
+    private final Predicate<Id> isInOwnZone;
+    private final Predicate<Id> understandsEndRound;
+    private ClusterSpace space = ClusterSpace.UNKNOWN;
+
+    /**
+     * Reaches members through {@code calls}.
+     *
+     * @param rpc provides the round-trip times of other nodes
+     * @param suspected whether a node has been silent
+     * @param isInOwnZone whether a node is in this node's zone, where traffic is faster and usually free
+     * @param understandsEndRound whether another node's version has the request {@link Request.EndRound}
+     */
+    public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Predicate<Id> suspected,
+            Predicate<Id> isInOwnZone, Predicate<Id> understandsEndRound) {
+        this.understandsEndRound = understandsEndRound;
+        this.isInOwnZone = isInOwnZone;
+        this.self = self;
+        this.calls = calls;
+        this.rpc = rpc;
+        this.suspected = suspected;
+    }
+
+    /**
+     * All members in order: this node, those in its zone, the others, those with overdue responses, and finally the
+     * suspect ones. Each group is ordered by expected round-trip time.
+     */
+    public List<Member> quickestFirst(Configuration configuration) {
+        List<Member> ranked = new ArrayList<>(configuration.members());
+        ranked.sort(quickest);
+        return ranked;
+    }
+
+    /** Sets the source of the members' disk space, which itself depends on the gateway. */
+    public void use(ClusterSpace known) {
+        space = known;
+    }
+
+    /** What this node knows about the members' disk space. */
+    public ClusterSpace space() {
+        return space;
+    }
+
+    /**
+     * Like {@link #quickestFirst}, but responsive members with a full disk come first. Their promises then reject a
+     * write that would otherwise be stored with one copy too few (protocol.md S2).
+     */
+    public List<Member> fullFirst(Configuration configuration) {
+        List<Member> ranked = quickestFirst(configuration);
+        ranked.sort(Comparator.comparing(member -> !(space.isFull(member.node()) && rank(member.node()) < OVERDUE)));
+        return ranked;
+    }
+
+    private int compare(Member one, Member other) {
+        int order = Integer.compare(rank(one.node()), rank(other.node()));
+        return order != 0 ? order : rpc.expectedRoundTrip(one.node()).compareTo(rpc.expectedRoundTrip(other.node()));
+    }
+
+    /** Whether a round can end its turn at all these members without an ACCEPT (protocol.md R23). */
+    public boolean canEndRound(List<Member> members) {
+        return members.stream().allMatch(member -> member.node().equals(self)
+                || understandsEndRound.test(member.node()));
+    }
+
+    /** Whether a member is likely to respond. */
+    public boolean isTrusted(Member member) {
+        return rank(member.node()) < SUSPECTED;
+    }
+
+    /** Sends a request to a member. The result is never delivered before this method returns. */
+    public void ask(Member member, Request request, Call call, Consumer<CallResult> done) {
+        calls.ask(member, request, call, done);
+    }
+
+    /** Whether a member has been silent for so long that it may be gone. */
+    public boolean isSuspected(Member member) {
+        return rank(member.node()) == SUSPECTED;
+    }
+
+    /** Whether the member, or this node on its behalf, rejected the request. The same request may succeed later. */
+    public static boolean isRefusal(CallResult result) {
+        return switch (result) {
+            case CallResult.Responded(var response, _) -> response instanceof Response.Refusal;
+            case CallResult.Refused _ -> true;
+            case CallResult.TimedOut() -> false;
+        };
+    }
+
+    /**
+     * The time after which the responses of all these members are overdue. It is derived from measured round trips,
+     * which may be long for a node that had just started. It is therefore capped at a quarter of the remaining time,
+     * which leaves time to ask the other members.
+     */
+    public Duration hedgeDelay(List<Member> asked, Deadline deadline) {
+        Duration latest = deadline.share(TIMEOUT_DIVISOR);
+        Duration slowest = slowest(asked);
+        return slowest.compareTo(latest) < 0 ? slowest : latest;
+    }
+
+    /** The time after which the responses of all members of a configuration are overdue. */
+    public Duration hedgeDelay(Configuration configuration) {
+        return slowest(configuration.members());
+    }
+
+    private Duration slowest(List<Member> asked) {
+        Duration slowest = Duration.ZERO;
+        for (Member member : asked) {
+            Duration delay = rpc.hedgeDelay(member.node());
+            slowest = delay.compareTo(slowest) > 0 ? delay : slowest;
+        }
+        return slowest;
+    }
+
+    private int rank(Id node) {
+        if (node.equals(self)) {
+            return 0;
+        }
+        if (suspected.test(node)) {
+            return SUSPECTED;
+        }
+        if (rpc.isOverdue(node)) {
+            return OVERDUE;
+        }
+        return isInOwnZone.test(node) ? SAME_ZONE : OTHER_ZONE;
+    }
+}

@@ -1,0 +1,21 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+
+/**
+ * Has a quorum accept the newest record again unchanged, so that the gateway may return it (protocol.md R8). A
+ * tombstone replaces an expired value (protocol.md G5).
+ */
+public record IdentityRound() implements Operation {
+
+    @Override
+    public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
+        ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
+        Result kept = new Result.Kept(current);
+        return promises.areAllAbsent(ballot.epoch())
+                ? new Decision.Resolution(kept)
+                : Decision.reaccept(current, ballot, kept);
+    }
+}

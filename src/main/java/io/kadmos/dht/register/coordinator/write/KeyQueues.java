@@ -1,0 +1,109 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
+import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
+import io.kadmos.dht.register.coordinator.write.ProposalRun.Seen;
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * Runs at most one proposal per key at a time, so that the gateway does not preempt itself. Other proposals for the key
+ * wait in a FIFO queue of limited length. A proposal leaves the queue early at its deadline, or when another proposal
+ * has shown that its condition does not hold (protocol.md R10). Event loop only.
+ */
+public final class KeyQueues {
+
+    /** Maximum queue length: about as many proposals as one key completes within a request deadline. */
+    static final int MAX_WAITING = 256;
+
+    private final Map<Key, Queue<Waiting>> queues = new HashMap<>();
+
+    /**
+     * A proposal that is ready to run.
+     *
+     * @param done receives the result if the proposal never runs
+     */
+    public record Turn(Operation operation, Runnable task, Consumer<Ending> done) {}
+
+    /** A queued proposal. Its timer removes it from the queue at its deadline. */
+    private static final class Waiting {
+
+        private final Turn turn;
+        /** The uptime at which it arrived. */
+        private final Duration since;
+        private EventLoop.Timer waitLimit = () -> {};
+
+        private Waiting(Turn turn, Duration since) {
+            this.turn = turn;
+            this.since = since;
+        }
+    }
+
+    /**
+     * Runs a proposal immediately if the key is idle, and queues it otherwise. Returns false if the queue is full, in
+     * which case no callback is called. If the deadline passes in the queue, the proposal ends as not applied.
+     */
+    public boolean enter(Key key, Deadline deadline, Turn turn) {
+        Queue<Waiting> line = queues.get(key);
+        if (line == null) {
+            queues.put(key, new ArrayDeque<>(0));
+            turn.task.run();
+            return true;
+        }
+        if (line.size() >= MAX_WAITING) {
+            return false;
+        }
+        Waiting waiting = new Waiting(turn, deadline.loop().uptime());
+        waiting.waitLimit = deadline.whenPassed(() -> {
+            line.remove(waiting);
+            turn.done.accept(new Ending.NothingDone(Reason.NO_QUORUM));
+        });
+        return line.add(waiting);
+    }
+
+    /** Signals that the running proposal of a key has ended. The next queued proposal runs immediately. */
+    public void leave(Key key, Ending ending) {
+        Queue<Waiting> line = queues.get(key);
+        if (line != null && !line.isEmpty() && ending instanceof Ending.Succeeded success
+                && success.seen() != null) {
+            refuse(line, success.seen(), success);
+        }
+        Waiting next = line == null ? null : line.poll();
+        if (next == null) {
+            queues.remove(key);
+        } else {
+            next.waitLimit.cancel();
+            next.turn.task.run();
+        }
+    }
+
+    /** Of many conditional writes to one key, one succeeds. The others can fail without a round of their own. */
+    private static void refuse(Queue<Waiting> line, Seen seen, Ending.Succeeded success) {
+        Ending refusal = new Ending.Succeeded(new Result.Failed(seen.version()), success.durable(), success.replicas(),
+                null);
+        List<Waiting> refused = line.stream().filter(waiting -> hasWaited(waiting.since, seen)
+                && waiting.turn.operation.isRefusedBy(seen.version())).toList();
+        line.removeAll(refused);
+        refused.forEach(waiting -> {
+            waiting.waitLimit.cancel();
+            waiting.turn.done.accept(refusal);
+        });
+    }
+
+    /**
+     * Whether a proposal was already waiting when the key was observed, so that it can be linearized at that moment.
+     */
+    private static boolean hasWaited(Duration since, Seen seen) {
+        return since.compareTo(seen.since()) < 0;
+    }
+}

@@ -1,0 +1,45 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.record.AppliedOp;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+
+/**
+ * What one operation has learned about idempotency records in its rounds so far (protocol.md R19). Immutable and
+ * thread-safe.
+ *
+ * @param found this operation's write, if an earlier attempt has an idempotency record
+ * @param soughtIn the latest round that found no such record
+ * @param chosen a write that is in a quorum's history, and so may be given an idempotency record
+ * @param written a write whose idempotency record is stored on a quorum
+ */
+record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Nullable OpId chosen,
+        @Nullable OpId written) {
+
+    static final KnownIdempotencyRecords NONE = new KnownIdempotencyRecords(null, null, null, null);
+
+    /**
+     * Whether the round with this ballot has read the idempotency record. A later round must read it again, since the
+     * write may have been applied and dropped from the history in between.
+     */
+    boolean isSoughtIn(Ballot ballot) {
+        return ballot.equals(soughtIn);
+    }
+
+    /** Records the idempotency record as read after a quorum had promised this ballot. */
+    KnownIdempotencyRecords read(OpId op, ReplicaValue held, Ballot ballot) {
+        AppliedOp applied = held.header() == null ? null : held.header().history().find(op).orElse(null);
+        return new KnownIdempotencyRecords(applied, ballot, chosen, written);
+    }
+
+    KnownIdempotencyRecords withChosen(OpId op) {
+        return new KnownIdempotencyRecords(found, soughtIn, op, written);
+    }
+
+    KnownIdempotencyRecords withWritten(OpId op) {
+        return new KnownIdempotencyRecords(found, soughtIn, chosen, op);
+    }
+}

@@ -1,0 +1,54 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import java.util.Optional;
+
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Refused.Reason;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+
+/**
+ * One operation on a register, over all its rounds. It decides what a round proposes, given the newest record among the
+ * promises of a quorum (protocol.md R7). Event loop only.
+ */
+public sealed interface Operation permits IdentityRound, SettlingRound, DiscardCorruptRows, Write {
+
+    /** Decides what a round proposes at its ballot. */
+    Decision decide(Promises promises, Ballot ballot, TrustedTime now);
+
+    /** Whether the operation may take effect although none of its rounds has succeeded (protocol.md R13). */
+    default boolean isSent() {
+        return false;
+    }
+
+    /** Whether the operation can fail without a round, because the key had this version while the operation waited. */
+    default boolean isRefusedBy(Optional<Version> seen) {
+        return false;
+    }
+
+    /** The result of the operation. */
+    sealed interface Result {
+
+        /** The register holds this, and a quorum has accepted it at the ballot of the round. */
+        record Kept(ReplicaValue held) implements Result {}
+
+        /** The mutation is applied. */
+        record Done(Applied applied) implements Result {}
+
+        /** The function of the mutation refuses the value. */
+        record Refused(Reason reason) implements Result {}
+
+        /**
+         * The condition does not hold.
+         *
+         * @param current the version that the key holds; empty if it holds no value
+         */
+        record Failed(Optional<Version> current) implements Result {}
+
+        /** The mutation is not applied yet, but the given write is now known to be chosen: run another round. */
+        record Chosen(OpId op) implements Result {}
+    }
+}

@@ -1,0 +1,213 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.record.AppliedOp;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
+
+/**
+ * The proposer side of CASPaxos (Rystsov 2018): one round of an operation at one ballot. A quorum promises, the
+ * operation is applied to the newest record among the promises, and a quorum accepts (protocol.md R7, C1). Pure: it
+ * takes the members' responses and returns the next step. It ignores PREPARE responses once a quorum has promised.
+ * {@link ProposalRun} passes it no responses after the round has ended. Event loop only.
+ */
+final class Proposal {
+
+    private final Operation operation;
+    private final Configuration configuration;
+    private final Ballot ballot;
+    private final List<ReplicaValue> promised = new ArrayList<>();
+    /** The votes of the current phase. */
+    private Votes votes;
+    /** Whether a member has rejected the request of the current phase. */
+    private boolean isRefused;
+    private boolean full;
+    /** The highest ballot that a member returned with a rejection. */
+    private @Nullable Ballot preempted;
+    /** What the quorum of the first phase promised. */
+    private @Nullable Promises promises;
+    private @Nullable Result proposed;
+
+    Proposal(Operation operation, Configuration configuration, Ballot ballot) {
+        this.operation = operation;
+        this.configuration = configuration;
+        this.ballot = ballot;
+        this.votes = operation instanceof DiscardCorruptRows(var isLost)
+                ? ofAllLeft(isLost, configuration)
+                : Votes.of(configuration);
+    }
+
+    /** Requires every member whose disk is not force-removed, and at least a quorum (protocol.md R18). */
+    private static Votes ofAllLeft(Predicate<Member> isLost, Configuration configuration) {
+        List<Member> left = configuration.members().stream().filter(isLost.negate()).toList();
+        return Votes.of(left, Math.max(left.size(), configuration.quorum()));
+    }
+
+    /** The next step, given the responses so far. */
+    sealed interface Step {
+
+        /** The round needs more responses. */
+        record Wait() implements Step {}
+
+        /** A quorum has promised: ask every member to accept this record. */
+        record Accept(StoredRecord record) implements Step {}
+
+        /**
+         * The round succeeded.
+         *
+         * @param durable how many members have promised or accepted, in the phase that ended the round
+         */
+        record Done(Result result, int durable) implements Step {}
+
+        /** The round was preempted: no quorum is possible at this ballot. Holds the highest ballot promised instead. */
+        record Preempted(Ballot by) implements Step {}
+
+        /** No quorum is possible, and no member returned a higher ballot. */
+        record NoQuorum() implements Step {}
+
+        /** The gateway must run another round in which members return bodies of any size. */
+        record NeedsBody() implements Step {}
+
+        /** The slot has a newer configuration. */
+        record Moved(ConfigurationTransition newer) implements Step {}
+
+        /** The round proposed nothing, because a disk is above its high watermark. */
+        record Full() implements Step {}
+
+        /** The newest record does not show whether the mutation was applied (protocol.md R12). */
+        record Untraceable() implements Step {}
+
+        /** Read the idempotency record of this write, then continue. */
+        record FindIdempotencyRecord(OpId op) implements Step {}
+
+        /** Read the register of this guard, and continue if the guard holds. */
+        record CheckGuard(CommitGuard guard) implements Step {}
+
+        /** Store an idempotency record for this write, then continue. */
+        record WriteIdempotencyRecord(AppliedOp applied) implements Step {}
+    }
+
+    /** Processes a member's response to PREPARE. */
+    Step onPrepareResponse(Member member, Response response, TrustedTime now) {
+        if (promises != null) {
+            return new Step.Wait();
+        }
+        return switch (response) {
+            case Response.Promised(var header, var body, var isFull) -> {
+                full |= isFull;
+                yield promised(member, List.of(new ReplicaValue(header, body)), now);
+            }
+            case Response.Corrupt() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
+            default -> refusal(member, response);
+        };
+    }
+
+    /** A discarded row is ignored: counted as absent, it would outrank intact records of earlier epochs. */
+    private Step promised(Member member, List<ReplicaValue> held, TrustedTime now) {
+        if (!votes.grant(member)) {
+            return new Step.Wait();
+        }
+        promised.addAll(held);
+        if (!votes.isWon()) {
+            return new Step.Wait();
+        }
+        promises = new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full);
+        return propose(promises, now);
+    }
+
+    /** Whether the record that this round proposes discards a value because a member has no row for the key. */
+    boolean discardsValue() {
+        return promises != null && promises.discardValue(ballot.epoch());
+    }
+
+    /** Processes a member's response to ACCEPT. */
+    Step onAcceptResponse(Member member, Response response) {
+        if (proposed == null) {
+            return new Step.Wait();
+        }
+        return switch (response) {
+            case Response.Accepted() -> {
+                votes.grant(member);
+                yield votes.isWon() ? new Step.Done(proposed, votes.granted()) : new Step.Wait();
+            }
+            default -> refusal(member, response);
+        };
+    }
+
+    /** Records that a member did not respond in the current phase. */
+    Step failed(Member member) {
+        votes.deny(member);
+        return again();
+    }
+
+    /** Records that a member rejected the request of the current phase, but may serve another round. */
+    Step refused(Member member) {
+        isRefused |= votes.deny(member);
+        return again();
+    }
+
+    /**
+     * Records that the missing responses are overdue. If a member has rejected the request, the round fails, because
+     * only a new round can ask that member again.
+     */
+    Step overdue() {
+        return isRefused ? lost() : new Step.Wait();
+    }
+
+    /** Continues after another register was read or written. If the promises have lapsed, ACCEPT is rejected. */
+    Step proceed(TrustedTime now) {
+        return propose(Objects.requireNonNull(promises), now);
+    }
+
+    private Step propose(Promises quorum, TrustedTime now) {
+        return switch (operation.decide(quorum, ballot, now)) {
+            case Decision.Propose(var record, var result) -> {
+                proposed = result;
+                votes = Votes.of(configuration);
+                isRefused = false;
+                yield new Step.Accept(record);
+            }
+            case Decision.Resolution(var result) -> new Step.Done(result, votes.granted());
+            case Decision.NeedsBody() -> new Step.NeedsBody();
+            case Decision.Full() -> new Step.Full();
+            case Decision.Untraceable() -> new Step.Untraceable();
+            case Decision.FindIdempotencyRecord(var op) -> new Step.FindIdempotencyRecord(op);
+            case Decision.CheckGuard(var guard) -> new Step.CheckGuard(guard);
+            case Decision.WriteIdempotencyRecord(var applied) -> new Step.WriteIdempotencyRecord(applied);
+        };
+    }
+
+    private Step refusal(Member member, Response response) {
+        isRefused |= votes.deny(member);
+        return switch (response) {
+            case Response.WrongEpoch(var newer) when newer.isAfter(configuration.epoch()) -> new Step.Moved(newer);
+            case Response.Preempted(var higher) -> {
+                preempted = preempted == null ? higher : Ballot.max(preempted, higher);
+                yield again();
+            }
+            default -> again();
+        };
+    }
+
+    private Step again() {
+        return votes.isLost() ? lost() : new Step.Wait();
+    }
+
+    private Step lost() {
+        return preempted == null ? new Step.NoQuorum() : new Step.Preempted(preempted);
+    }
+}

@@ -1,0 +1,386 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.record.AppliedOp;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.Mutation.Next;
+import io.kadmos.dht.register.OutcomeUnknown;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+
+/**
+ * A mutation that is applied at most once, however many rounds it takes.
+ *
+ * <p>
+ * The difficulty is a round that sent an ACCEPT and was then preempted. Another gateway may have adopted the record, so
+ * the mutation may already be applied. Rejections prove nothing, not even from all members: a rejection may be the
+ * response to a duplicate of an ACCEPT that was accepted. So each record carries a short history of its latest writes,
+ * and every later round first looks for its own operation ID there (protocol.md R11). There are three outcomes:
+ *
+ * <ul>
+ * <li>The ID is in the history. The round has the record accepted again and reports success.
+ * <li>The ID is absent, and the history reaches back to the first attempt. The mutation is proposed again.
+ * <li>The history has dropped entries since the first attempt. The outcome is unknown, and the mutation is never
+ * proposed again (protocol.md R12).
+ * </ul>
+ *
+ * <p>
+ * A client can also repeat a request minutes later, through another gateway. Before an idempotent write drops out of
+ * the history, the write that displaces it therefore stores an idempotency record, and a retry looks for that record
+ * (protocol.md R19). Event loop only.
+ */
+public sealed class Write implements Operation permits IdempotencyRecordWrite {
+
+    private final Mutation mutation;
+    private Version version;
+    private final long expiresAtMillis;
+    private KnownIdempotencyRecords idempotencyRecords = KnownIdempotencyRecords.NONE;
+    private @Nullable Sent sent;
+    private OutcomeUnknown.Cause uncertainty = OutcomeUnknown.Cause.TIMEOUT;
+    private @Nullable CommitGuard guard;
+    /** The ballot of the latest round in which the guard held. */
+    private @Nullable Ballot guardedAt;
+    /** Whether the cluster was restored from a backup of another one, so that the write needs a timed chain. */
+    private boolean needsTimedChain;
+    /** Whether the current round could end without an ACCEPT and not delay other rounds. */
+    private BooleanSupplier canEndEarly = () -> false;
+    /** The step between fences in the chain of the latest result. */
+    private long fenceStep = 1;
+    /** The value to which the latest round applied the function; null if the key had none. */
+    private @Nullable Body base;
+    /** Each round's result for a small update. Any of them may be chosen, and overwritten before that is known. */
+    private final Map<Version, Made> small = new HashMap<>();
+
+    /** The input of a function, which is null if there was no value, and its result. */
+    private record Made(@Nullable Body base, Body value) {}
+
+    /**
+     * The chains on which the ACCEPTs of the mutation were built.
+     *
+     * @param epoch of the first ACCEPT
+     * @param base the number of writes in the shortest chain that the mutation extended
+     * @param latest the ballot of the latest ACCEPT
+     */
+    private record Sent(int epoch, long base, Ballot latest) {}
+
+    /**
+     * A mutation, under a version that stays the same in every round, unless the value does not.
+     *
+     * @param expiry when the value expires; empty if it does not
+     */
+    public Write(Mutation mutation, Version version, Optional<Instant> expiry) {
+        this.mutation = mutation;
+        this.version = version;
+        this.expiresAtMillis = expiry.map(Instant::toEpochMilli).orElse(RecordHeader.NEVER);
+    }
+
+    /**
+     * Whether a round has decided to send an ACCEPT of the mutation, or found the mutation in a write history. The
+     * mutation may then be applied although no round of this operation succeeded (protocol.md R13).
+     */
+    @Override
+    public boolean isSent() {
+        return sent != null;
+    }
+
+    /** Whether a full disk rejects the write. A manifest is exempt, because its chunks are already stored. */
+    boolean needsFreeSpace() {
+        return mutation.needsFreeSpace() && guard == null && !isSent();
+    }
+
+    /** Why the outcome is unknown, if the write ends without one. */
+    public OutcomeUnknown.Cause uncertainty() {
+        return uncertainty;
+    }
+
+    /** Whether the write sets a TTL. */
+    public boolean expires() {
+        return expiresAtMillis != RecordHeader.NEVER;
+    }
+
+    /** Makes the fence of the write exceed those of the cluster that this one was restored from (protocol.md R24). */
+    public void useTimedChain() {
+        needsTimedChain = true;
+    }
+
+    /** Lets the next round refuse the mutation after its first phase, if the condition holds then (protocol.md R10). */
+    void endEarlyIf(BooleanSupplier condition) {
+        canEndEarly = condition;
+    }
+
+    /** Makes every proposal of the write depend on a guard, if one is given (protocol.md L3). */
+    public void require(@Nullable CommitGuard required) {
+        guard = required;
+    }
+
+    /** Records that the guard held after a quorum had promised this ballot. */
+    void guardHeld(Ballot ballot) {
+        guardedAt = ballot;
+    }
+
+    /** An earlier round's result is worthless, because the guard may have changed before this round's promises. */
+    private static boolean isSameRound(@Nullable Ballot checkedAt, Ballot ballot) {
+        return ballot.equals(checkedAt);
+    }
+
+    /** The difference between the fences of two consecutive writes in the chain of the result. */
+    long fenceStep() {
+        return fenceStep;
+    }
+
+    /** Records what a round has learned about an idempotency record. */
+    void learn(UnaryOperator<KnownIdempotencyRecords> what) {
+        idempotencyRecords = what.apply(idempotencyRecords);
+    }
+
+    /** Learns that a quorum has accepted this record at one ballot of its epoch. */
+    void learnChosen(ReplicaValue record) {
+        if (record.header() != null && isLeftBehindBy(record.header())) {
+            sent = null;
+        }
+    }
+
+    /**
+     * The result of this write if a chosen record's history contains it; empty if not, or if only a round can determine
+     * its value.
+     */
+    Optional<Result> resultIn(ReplicaValue chosen) {
+        if (chosen.header() == null) {
+            return Optional.empty();
+        }
+        boolean isUpdate = mutation.effect() instanceof Effect.Update;
+        return own(chosen.header().history(), mutation.op())
+                .filter(own -> !isUpdate || small.containsKey(own.version()))
+                .map(own -> new Result.Done(applied(own, chosen)));
+    }
+
+    /**
+     * Whether no ACCEPT sent so far can apply the mutation any more: what was accepted at a later ballot is chosen, and
+     * the mutation is not in its chain (protocol.md R12).
+     */
+    private boolean isLeftBehindBy(RecordHeader chosen) {
+        return sent != null && chosen.accepted().compareTo(sent.latest) > 0 && !isUntraceable(chosen.history())
+                && own(chosen.history(), mutation.op()).isEmpty();
+    }
+
+    /**
+     * Whether the condition fails for a version that the key had while the write waited. A write that a client may
+     * retry could have been applied earlier, so only a round can decide it.
+     */
+    @Override
+    public boolean isRefusedBy(Optional<Version> seen) {
+        return !mutation.op().isKeyed() && !mutation.conditions().hold(seen);
+    }
+
+    /** The version of the value that the latest round proposed, or that the next one will. */
+    public Version version() {
+        return version;
+    }
+
+    /** The value to which a small function was applied in the round of a version; null for no value. */
+    @Nullable Body base(Version of) {
+        return of.equals(version) ? base : Objects.requireNonNull(small.get(of)).base;
+    }
+
+    /** Decides what a round proposes at its ballot, over the newest record among the promises. */
+    @Override
+    public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
+        ReplicaValue newest = promises.newest(ballot.epoch());
+        ReplicaValue current = newest.at(now, ballot);
+        if (promises.areChosen(ballot.epoch())) {
+            learnChosen(newest);
+        }
+        WriteHistory history = current.history(ballot.epoch());
+        Optional<AppliedOp> own = own(history, mutation.op());
+        if (own.isPresent()) {
+            markSent(ballot, history.countBefore(own.get()));
+            return keep(current, promises, ballot, new Result.Done(applied(own.get(), current)));
+        }
+        AppliedOp found = idempotencyRecords.found();
+        if (found != null) {
+            return new Decision.Resolution(new Result.Done(new Applied(found.version(), found.created(), null,
+                    OptionalLong.empty(), null)));
+        }
+        if (mutation.op().isKeyed() && isForgetful(history, now) && !idempotencyRecords.isSoughtIn(ballot)) {
+            return new Decision.FindIdempotencyRecord(mutation.op());
+        }
+        if (isUntraceable(history)) {
+            uncertainty = Integer.compareUnsigned(history.createdEpoch(), Objects.requireNonNull(sent).epoch) > 0
+                    ? OutcomeUnknown.Cause.RECONFIGURED
+                    : OutcomeUnknown.Cause.OVERTAKEN;
+            return new Decision.Untraceable();
+        }
+        Optional<Version> there = current.version(now);
+        if (!mutation.conditions().hold(there)) {
+            return refuse(promises, ballot, now, new Result.Failed(there));
+        }
+        if (promises.full() && needsFreeSpace()) {
+            return new Decision.Full();
+        }
+        AppliedOp leaving = history.leaving();
+        if (leaving != null && needsIdempotencyRecord(leaving, now)) {
+            return secure(leaving, current, promises, ballot);
+        }
+        if (guard != null && !isSameRound(guardedAt, ballot)) {
+            return new Decision.CheckGuard(guard);
+        }
+        return mutation.effect() instanceof Effect.Update update
+                ? update(update, current, promises, ballot, now)
+                : propose(history, there.isEmpty(), ballot);
+    }
+
+    /**
+     * Applies the function to the newest value. The result may differ between rounds, so each round uses its own
+     * version: a version never identifies two values (protocol.md R1, R20).
+     */
+    private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot,
+            TrustedTime now) {
+        if (!current.hasBody()) {
+            return new Decision.NeedsBody();
+        }
+        boolean isThere = current.header() != null && !current.header().tombstone();
+        base = isThere ? current.body() : null;
+        version = new Version(ballot.hlc(), version.writer());
+        return switch (update.function().apply(base)) {
+            case Next.None(var reason) -> refuse(promises, ballot, now, new Result.Refused(reason));
+            case Next.Value(var body, int updates) -> {
+                if (update.function().isSmall()) {
+                    small.put(version, new Made(base, body));
+                }
+                WriteHistory history = current.history(ballot.epoch());
+                long end = update.keepsExpiry() && isThere
+                        ? Objects.requireNonNull(current.header()).expiresAtMillis()
+                        : expiresAtMillis;
+                AppliedOp applied = new AppliedOp(mutation.op(), version, !isThere, updates);
+                yield propose(applied, body, new RecordHeader(ballot, version, false, end, history));
+            }
+        };
+    }
+
+    /** The entry of this write in a write history, if there is one. */
+    Optional<AppliedOp> own(WriteHistory history, OpId op) {
+        return history.find(op);
+    }
+
+    /** The entry that a put or delete adds to the write history. */
+    AppliedOp entry(boolean created) {
+        return new AppliedOp(mutation.op(), version, created);
+    }
+
+    /** Whether the history has dropped a write that may still be retried (protocol.md R19). */
+    private static boolean isForgetful(WriteHistory history, TrustedTime now) {
+        AppliedOp oldest = history.leaving();
+        return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isRecent(oldest, now);
+    }
+
+    private boolean needsIdempotencyRecord(AppliedOp leaving, TrustedTime now) {
+        return leaving.op().isKeyed() && !leaving.op().equals(idempotencyRecords.written())
+                && IdempotencyRecords.isRecent(leaving, now);
+    }
+
+    /**
+     * Ensures that a write has an idempotency record before it drops out of the history. Only a chosen write may have
+     * one; otherwise a client could receive success for a write that was never applied.
+     */
+    private Decision secure(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
+        return promises.areChosen(ballot.epoch()) || leaving.op().equals(idempotencyRecords.chosen())
+                ? new Decision.WriteIdempotencyRecord(leaving)
+                : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
+    }
+
+    private Decision propose(WriteHistory history, boolean created, Ballot ballot) {
+        Body body = mutation.effect() instanceof Effect.Put(var put, _) ? put : null;
+        return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, history));
+    }
+
+    /** Proposes the mutation as the newest entry in the write history of a record header. */
+    private Decision propose(AppliedOp write, @Nullable Body body, RecordHeader behind) {
+        WriteHistory chain = needsTimedChain
+                ? behind.history().timedFrom(HybridClock.time(behind.accepted().hlc()))
+                : behind.history();
+        markSent(behind.accepted(), chain.chainCount());
+        WriteHistory next = chain.push(write);
+        fenceStep = next.fenceStep();
+        RecordHeader header = behind.with(next);
+        Body made = mutation.effect() instanceof Effect.Update ? body : null;
+        Applied applied = new Applied(version, write.created(), new ReplicaValue(header, body).expiry(),
+                OptionalLong.of(next.fence(next.chainCount())), made);
+        return new Decision.Propose(new StoredRecord(header, body == null ? Body.NONE : body),
+                new Result.Done(applied));
+    }
+
+    /**
+     * Records that an ACCEPT of the mutation was sent on a chain of {@code base} writes, in this round or an earlier
+     * one. From now on, the gateway must not return "not applied" (protocol.md R13).
+     */
+    private void markSent(Ballot ballot, long base) {
+        sent = sent == null
+                ? new Sent(ballot.epoch(), base, ballot)
+                : new Sent(sent.epoch, Math.min(sent.base, base), ballot);
+    }
+
+    /** Refuses the mutation because of the newest record, which must first be chosen (protocol.md R10). */
+    private Decision refuse(Promises promises, Ballot ballot, TrustedTime now, Result refusal) {
+        ReplicaValue newest = promises.newest(ballot.epoch());
+        return promises.areChosen(ballot.epoch()) && !needsAccept(newest, now) && canEndEarly.getAsBoolean()
+                ? new Decision.Resolution(refusal)
+                : keep(newest.at(now, ballot), promises, ballot, refusal);
+    }
+
+    /**
+     * Whether even a chosen record must be accepted again before a refusal: to outrank an ACCEPT of this write, or of
+     * its earlier attempt through another gateway, or to replace an expired value (protocol.md G5).
+     */
+    private boolean needsAccept(ReplicaValue chosen, TrustedTime now) {
+        return isSent() || mutation.op().isKeyed() || chosen.isExpiredAt(now);
+    }
+
+    /**
+     * Has a quorum accept the record again unchanged. Only then may the gateway reveal it to a client (protocol.md R8,
+     * R10). For an absent key there is nothing to accept, unless an ACCEPT of the mutation was sent: a member that has
+     * not promised may hold it and pass it to the next proposer. A tombstone outranks it.
+     */
+    private Decision keep(ReplicaValue current, Promises promises, Ballot ballot, Result result) {
+        return isSent() || !promises.areAllAbsent(ballot.epoch())
+                ? Decision.reaccept(current, ballot, result)
+                : new Decision.Resolution(result);
+    }
+
+    /** The effect of a write that is in the record's history. */
+    private Applied applied(AppliedOp own, ReplicaValue current) {
+        RecordHeader header = Objects.requireNonNull(current.header());
+        boolean stillThere = header.version().equals(own.version());
+        long fence = header.history().fence(header.history().countBefore(own) + own.writes());
+        fenceStep = header.history().fenceStep();
+        boolean isMade = mutation.effect() instanceof Effect.Update;
+        Body there = stillThere && isMade ? current.body() : null;
+        Made made = small.get(own.version());
+        return new Applied(own.version(), own.created(), stillThere ? current.expiry() : null, OptionalLong.of(fence),
+                made == null ? there : made.value);
+    }
+
+    /** Whether the mutation may have dropped out of the history (protocol.md R12). */
+    private boolean isUntraceable(WriteHistory history) {
+        return sent != null && (history.forgotten() > sent.base
+                || Integer.compareUnsigned(history.createdEpoch(), sent.epoch) > 0);
+    }
+}

@@ -1,0 +1,13 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import io.kadmos.dht.record.RecordHeader;
+
+/** Mutant: a gateway treats a write as superseded by a record that one of the write's ACCEPTs may still replace. */
+final class LeftBehindTooEarlyMutant {
+
+    private LeftBehindTooEarlyMutant() {}
+
+    static boolean isLeftBehindBy(Write operation, RecordHeader chosen) {
+        return true;
+    }
+}
