@@ -278,7 +278,7 @@ public final class SlotTable {
      * Replaces states at once. The new states must not let more requests pass than the old ones. Runs
      * {@code whenDurable} when these and all earlier states are durable (protocol.md C5).
      *
-     * @throws InvariantError if an epoch or a promise would decrease, or a seal would be undone
+     * @throws InvariantError if a new state cannot follow the old one (protocol.md §12.5)
      */
     public void replace(Map<Slot, SlotState> news, Runnable whenDurable) {
         news.forEach(this::checkSuccessor);
@@ -297,12 +297,40 @@ public final class SlotTable {
             throw new InvariantError(slot.index(),
                     "the epoch would fall from " + state.current().epoch() + " to " + epoch);
         }
-        if (state.replica() == ReplicaState.SEALED && next.isActiveIn(state.replicaEpoch())) {
-            throw new InvariantError(slot.index(), "the sealed epoch " + state.replicaEpoch() + " would serve again");
+        if (next.replica() == ReplicaState.ACTIVE) {
+            checkKeepsServing(slot, state, next);
         }
-        // A new epoch and a retirement clear the promise.
-        if (state.current().epoch() == epoch && state.promised() != null && next.promised() != null
-                && next.promised().isBelow(state.promised())) {
+        if (state.current().epoch() == epoch) {
+            checkWithinEpoch(slot, state, next);
+        }
+    }
+
+    /** Only {@link #activate} lets a replica begin to serve (protocol.md C6, T7). */
+    private static void checkKeepsServing(Slot slot, SlotState state, SlotState next) {
+        int served = next.replicaEpoch();
+        if (state.replica() == ReplicaState.SEALED && state.replicaEpoch() == served) {
+            throw new InvariantError(slot.index(), "the sealed epoch " + served + " would serve again");
+        }
+        if (!state.isActiveIn(served)) {
+            throw new InvariantError(slot.index(), "epoch " + served + " would serve without a state transfer");
+        }
+        if (next.transition().isNewerThan(state.transition())) {
+            throw new InvariantError(slot.index(),
+                    "epoch " + served + " would serve after epoch " + next.current().epoch() + " is known");
+        }
+    }
+
+    private static void checkWithinEpoch(Slot slot, SlotState state, SlotState next) {
+        int epoch = state.current().epoch();
+        if (!next.current().equals(state.current())) {
+            throw new InvariantError(slot.index(), "the members of epoch " + epoch + " would change");
+        }
+        if (next.replica() == ReplicaState.INACTIVE && (state.isActive() || state.isUndecided())) {
+            throw new InvariantError(slot.index(),
+                    "the replica of epoch " + epoch + " would retire before the next epoch is known");
+        }
+        // A retirement clears the promise.
+        if (state.promised() != null && next.promised() != null && next.promised().isBelow(state.promised())) {
             throw new InvariantError(slot.index(),
                     "the reconfiguration ballot would fall from " + state.promised() + " to " + next.promised());
         }
@@ -316,12 +344,16 @@ public final class SlotTable {
      * <p>
      * The activation waits for the disk twice, to load the rows and to write the batch. If the state of the slot
      * changes during either wait, the newer state wins, in memory and on the disk, and the replica stays inactive.
+     *
+     * @throws InvariantError if this node is not a member of the epoch, or already serves it
      */
     public void activate(Slot slot, ConfigurationTransition complete, Set<Key> obsolete, Runnable active) {
         SlotState state = states[slot.index()];
-        if (!state.transition().equals(complete) || !activating.add(slot)) {
+        if (!state.transition().equals(complete) || activating.contains(slot)) {
             return;
         }
+        checkActivation(slot, state);
+        activating.add(slot);
         Runnable finish = () -> finishActivation(slot, state, active);
         rows.loadAll(slot, obsolete, loaded -> {
             if (states[slot.index()].equals(state)) {
@@ -330,6 +362,16 @@ public final class SlotTable {
                 finish.run();
             }
         });
+    }
+
+    private void checkActivation(Slot slot, SlotState state) {
+        int epoch = state.current().epoch();
+        if (!state.current().contains(self)) {
+            throw new InvariantError(slot.index(), "a node that is not a member would serve epoch " + epoch);
+        }
+        if (state.isActive()) {
+            throw new InvariantError(slot.index(), "a state transfer would replace the rows that serve epoch " + epoch);
+        }
     }
 
     private void finishActivation(Slot slot, SlotState before, Runnable active) {

@@ -3,6 +3,7 @@ package io.kadmos.dht.slot;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.kadmos.dht.event.NodeEvent;
@@ -84,6 +86,7 @@ public final class PlayedCluster {
     public final NodeMetadata metadata = new NodeMetadata(disk);
     public final List<NodeEvent> events = new ArrayList<>();
     public final SlotContext context;
+    private final BootstrapRecord bootstrapRecord = new BootstrapRecord(List.of(second), 1, new SlotSpace(8));
     private final List<Asked> asked = new ArrayList<>();
     private final Set<Id> silent = new HashSet<>();
     private final Map<Class<?>, Function<Request, Response>> responses = new HashMap<>();
@@ -99,7 +102,7 @@ public final class PlayedCluster {
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop, TICK);
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
-        table.adopt(new BootstrapRecord(List.of(second), 1, new SlotSpace(8)));
+        table.adopt(bootstrapRecord);
         MemberCalls calls = new MemberCalls((to, request, call, done) -> ask(to.id(), request, call.timeout(), done),
                 loop, membership::contactOrOwn);
         context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1), clock,
@@ -107,10 +110,14 @@ public final class PlayedCluster {
         present.forEach(member -> village.enter(member, NodeState.ACTIVE));
     }
 
-    /** Assigns these members to the first {@code count} slots in the first epoch. */
+    /** Assigns these members to the first {@code count} slots in the first epoch, by reloading the table. */
     public List<Slot> place(int count, List<Member> members) {
         List<Slot> slots = IntStream.range(0, count).mapToObj(Slot::new).toList();
-        slots.forEach(slot -> change(slot, _ -> SlotState.first(new Configuration(1, members), self)));
+        SlotState first = SlotState.first(new Configuration(1, members), self);
+        new SlotStates(disk).save(slots.stream().collect(Collectors.toMap(slot -> slot, _ -> first)), () -> {});
+        disk.sync();
+        context.table().load(problem -> assertThat(problem).isEmpty());
+        context.table().adopt(bootstrapRecord);
         return slots;
     }
 
@@ -119,6 +126,12 @@ public final class PlayedCluster {
         Configuration before = state(slot).current();
         context.table().learn(slot,
                 new ConfigurationTransition(before, new Configuration(before.epoch() + 1, members)));
+    }
+
+    /** The node completes the state transfer of a slot. */
+    public void activate(Slot slot) {
+        context.table().activate(slot, state(slot).transition(), Set.of(), () -> {});
+        disk.sync();
     }
 
     public void change(Slot slot, UnaryOperator<SlotState> step) {

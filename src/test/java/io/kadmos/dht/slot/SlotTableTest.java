@@ -316,6 +316,61 @@ class SlotTableTest {
                 .hasMessageContaining("sealed epoch 1 would serve again");
     }
 
+    @Test
+    void activatingAReplicaOfANonMemberIsFatalAndChangesNothing() {
+        adopted();
+        ConfigurationTransition second = transition(2, OTHER);
+        table.learn(SLOT, second);
+
+        assertThatThrownBy(() -> table.activate(SLOT, second, Set.of(), () -> {})).isInstanceOf(InvariantError.class)
+                .hasMessage("slot 7: a node that is not a member would serve epoch 2");
+        disk.sync();
+        assertThat(reloaded().state(SLOT).map(SlotState::replica)).contains(ReplicaState.SEALED);
+    }
+
+    @Test
+    void activatingAnActiveReplicaIsFatal() {
+        SlotState first = adopted();
+
+        assertThatThrownBy(() -> table.activate(SLOT, first.transition(), Set.of(), () -> {}))
+                .isInstanceOf(InvariantError.class).hasMessageContaining("would replace the rows that serve epoch 1");
+    }
+
+    @Test
+    void servingANewEpochWithoutAnActivationIsFatal() {
+        SlotState next = adopted().learning(transition(2, SELF));
+
+        assertThatThrownBy(() -> replace(next.activated())).isInstanceOf(InvariantError.class)
+                .hasMessage("slot 7: epoch 2 would serve without a state transfer");
+    }
+
+    @Test
+    void stayingActiveInAnEpochThatHasEndedIsFatal() {
+        adopted();
+
+        assertThatThrownBy(() -> replace(new SlotState(transition(2, SELF), ReplicaState.ACTIVE, 1, null, null)))
+                .isInstanceOf(InvariantError.class).hasMessage("slot 7: epoch 1 would serve after epoch 2 is known");
+    }
+
+    @Test
+    void changingTheMembersWithinAnEpochIsFatal() {
+        adopted();
+
+        assertThatThrownBy(() -> replace(SlotState.first(new Configuration(1, List.of(SELF)), SELF)))
+                .isInstanceOf(InvariantError.class).hasMessage("slot 7: the members of epoch 1 would change");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retiringBeforeTheNextEpochIsKnownIsFatal(boolean sealed) {
+        SlotState first = adopted();
+        SlotState state = sealed ? first.accepting(new Decree(Ballot.ceiling(1, 1), List.of(OTHER))) : first;
+        replace(state);
+
+        assertThatThrownBy(() -> replace(state.retired())).isInstanceOf(InvariantError.class)
+                .hasMessage("slot 7: the replica of epoch 1 would retire before the next epoch is known");
+    }
+
     private SlotState adopted() {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         return table.state(SLOT).orElseThrow();

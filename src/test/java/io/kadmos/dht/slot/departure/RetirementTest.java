@@ -18,7 +18,6 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.slot.PlayedCluster;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.slot.transfer.PreCopies;
@@ -106,7 +105,7 @@ class RetirementTest {
         assertThat(rows.onDisk(SLOT)).isOne();
 
         cluster.move(SLOT, cluster.present);
-        cluster.change(SLOT, SlotState::activated);
+        cluster.activate(SLOT);
         cluster.pass(TICK);
         rows.successorsHave(1);
         cluster.move(SLOT, cluster.successors);

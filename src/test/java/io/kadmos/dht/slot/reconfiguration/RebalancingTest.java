@@ -79,7 +79,7 @@ class RebalancingTest {
         cluster.pass(ticks(2));
         cluster.move(SLOT, cluster.present.reversed());
         cluster.pass(ticks(3));
-        cluster.change(SLOT, SlotState::activated);
+        cluster.activate(SLOT);
         assertThat(cluster.untilAsked(cluster.self, PrepareReconfiguration.class)).isGreaterThan(ticks(3));
     }
 
