@@ -83,7 +83,8 @@ final class UnfinishedMoves {
                 move.moved.put(to + key.substring(from.length()), value.content());
             }
         });
-        if (!move.moved.isEmpty()) {
+        if (keys.containsKey(to) && exchange.changes.stream()
+                .anyMatch(each -> each.key().startsWith(to) && each.after() != null && !each.key().endsWith("/"))) {
             moves.add(move);
         }
     }
