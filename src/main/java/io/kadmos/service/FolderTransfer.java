@@ -180,8 +180,7 @@ final class FolderTransfer {
             return false;
         }
         try {
-            transferKey(entry, transfer.overwrites() && mode != Mode.REVERSE);
-            return true;
+            return transferKey(entry, transfer.overwrites() && mode != Mode.REVERSE);
         } catch (Problem problem) {
             throw problem.kind() == Kind.PRECONDITION_FAILED
                     ? new Problem(Kind.FOLDER_CONFLICT, "both folders have this file; compare the two, and delete one")
@@ -192,7 +191,7 @@ final class FolderTransfer {
     /** A subfolder that exists in the destination needs no second marker. */
     private boolean transferMarker(Found entry, Mode mode) throws IOException {
         try {
-            transferKey(entry, mode == Mode.REPLACE || (mode == Mode.CONTINUE && transfer.overwrites()));
+            return transferKey(entry, mode == Mode.REPLACE || (mode == Mode.CONTINUE && transfer.overwrites()));
         } catch (Problem problem) {
             if (problem.kind() != Kind.PRECONDITION_FAILED && problem.kind() != Kind.WRITE_ONCE) {
                 throw problem;
@@ -202,13 +201,13 @@ final class FolderTransfer {
             }
             return transfer.isMove() && folders.deleteIfUnchanged(requester, entry);
         }
-        return true;
     }
 
-    private void transferKey(Found entry, boolean overwrites) throws IOException {
-        folders.copies().transfer(requester,
+    /** Returns false if a write-once key already had the bytes. */
+    private boolean transferKey(Found entry, boolean overwrites) throws IOException {
+        return folders.copies().transfer(requester,
                 new Transfer(entry.key(), renamed(entry, source, destination), transfer.isMove(), overwrites),
-                WriteOptions.NONE);
+                WriteOptions.NONE).replicas() > 0;
     }
 
     /** Looks at the markers again, because another move may have begun since the plan. */
