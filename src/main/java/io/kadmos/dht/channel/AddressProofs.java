@@ -23,7 +23,7 @@ final class AddressProofs {
 
     /** Kept separate from unvalidated addresses, so that no number of those can evict a peer. */
     private final Map<Endpoint, Boolean> proven = new LruMap<>(MAX_ADDRESSES);
-    private final Map<Endpoint, Account> unauthenticated = new LruMap<>(MAX_ADDRESSES);
+    private final Map<Endpoint, Account> unproven = new LruMap<>(MAX_ADDRESSES);
 
     /** How many more bytes this node may reply with. */
     private static final class Account {
@@ -32,7 +32,7 @@ final class AddressProofs {
 
     /** Whether the address has sent datagrams since startup but has not been validated. */
     boolean isUnverified(Endpoint address) {
-        return unauthenticated.containsKey(address);
+        return unproven.containsKey(address);
     }
 
     /** Whether the address has responded to a request since startup. */
@@ -45,13 +45,13 @@ final class AddressProofs {
         if (proven.get(from) != null) {
             return true;
         }
-        unauthenticated.computeIfAbsent(from, _ -> new Account()).credit += (long) FACTOR * bytes;
+        unproven.computeIfAbsent(from, _ -> new Account()).credit += (long) FACTOR * bytes;
         return false;
     }
 
     /** Whether a reply of this size is within the address's allowance. If it is, the bytes are deducted. */
     boolean allow(Endpoint to, int bytes) {
-        Account account = unauthenticated.get(to);
+        Account account = unproven.get(to);
         if (account == null) {
             return true;
         }
@@ -64,7 +64,7 @@ final class AddressProofs {
 
     /** Marks an address as validated because it responded to a request sent to it. */
     void prove(Endpoint address) {
-        unauthenticated.remove(address);
+        unproven.remove(address);
         proven.put(address, true);
     }
 }

@@ -23,13 +23,13 @@ public final class Alarm {
     }
 
     /** Sets the alarm to fire at this uptime, unless it is already set to fire earlier. */
-    public void ringBy(long uptimeNanos, long nowNanos) {
+    public void scheduleBy(long uptimeNanos, long nowNanos) {
         if (timer != null && dueNanos <= uptimeNanos) {
             return;
         }
         cancel();
         dueNanos = uptimeNanos;
-        timer = loop.schedule(Duration.ofNanos(Math.max(0, uptimeNanos - nowNanos)), this::ring);
+        timer = loop.schedule(Duration.ofNanos(Math.max(0, uptimeNanos - nowNanos)), this::fire);
     }
 
     /** Unsets the alarm. */
@@ -40,7 +40,7 @@ public final class Alarm {
         }
     }
 
-    private void ring() {
+    private void fire() {
         timer = null;
         wake.run();
     }

@@ -53,7 +53,7 @@ public final class Channel {
     private final EventLoop loop;
     private final Transport transport;
     private final Consumer<NodeEvent> events;
-    private final DatagramCipher seal;
+    private final DatagramCipher cipher;
     private final Outboxes outboxes;
     private final OutboundMessages outbound;
     private final InboundMessages inbound;
@@ -63,7 +63,7 @@ public final class Channel {
             UnauthenticatedRateLimit.MAX_PER_SECOND);
     private final WrongKeyNotices notices = new WrongKeyNotices();
     private Consumer<WrongKey> wrongKeys = datagram -> {};
-    private Consumer<Contact> unauthenticated = contact -> {};
+    private Consumer<Contact> unverifiedSenderListener = contact -> {};
     private @Nullable Receiver receiver;
     /** Whether the current datagram may have opened the window to its sender. */
     private boolean wasAcknowledged;
@@ -80,8 +80,8 @@ public final class Channel {
         this.loop = loop;
         this.transport = transport;
         this.events = events;
-        this.seal = new DatagramCipher(credentials, settings.wireVersions(), random, settings.ciphers());
-        this.outboxes = new Outboxes(settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES, loop, this::depart);
+        this.cipher = new DatagramCipher(credentials, settings.wireVersions(), random, settings.ciphers());
+        this.outboxes = new Outboxes(settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES, loop, this::sendOutbox);
         this.outbound = new OutboundMessages(settings, outboxes, random);
         this.inbound = new InboundMessages(settings);
         this.alarm = new Alarm(loop, this::wake);
@@ -103,7 +103,7 @@ public final class Channel {
      * should send a request to the address; see {@link #prove}.
      */
     public void onUnverifiedSender(Consumer<Contact> listener) {
-        unauthenticated = listener;
+        unverifiedSenderListener = listener;
     }
 
     /**
@@ -128,7 +128,7 @@ public final class Channel {
 
     /** Switches to another keyring (protocol.md W4). Datagrams that are already encrypted are not affected. */
     public void replace(Keyring keyring) {
-        seal.replace(keyring);
+        cipher.replace(keyring);
     }
 
     /** This node's ID. */
@@ -203,11 +203,11 @@ public final class Channel {
         closed = true;
     }
 
-    private void depart(Outbox outbox) {
+    private void sendOutbox(Outbox outbox) {
         if (closed) {
             return;
         }
-        byte[] datagram = seal.seal(outbox.to().id(), outbox.gathered(), loop.uptime());
+        byte[] datagram = cipher.seal(outbox.to().id(), outbox.gathered(), loop.uptime());
         if (datagram.length > settings.maxDatagramBytes()) {
             transport.sendUnfragmented(outbox.to().endpoint(), datagram);
         } else {
@@ -220,12 +220,12 @@ public final class Channel {
         if (closed) {
             return;
         }
-        if (!proofs.isProven(from) && seal.isOfUnknownInstance(datagram)
+        if (!proofs.isProven(from) && cipher.isOfUnknownInstance(datagram)
                 && !unauthenticatedLimit.admit(loop.uptime())) {
             drop(DropReason.OVERLOAD);
             return;
         }
-        switch (seal.open(from, datagram)) {
+        switch (cipher.open(from, datagram)) {
             case DecryptionResult.Rejected(var reason) -> {
                 if (reason == DropReason.UNKNOWN_KEY || reason == DropReason.NOT_AUTHENTIC) {
                     wrongKeys.accept(WrongKey.of(from, datagram));
@@ -236,14 +236,14 @@ public final class Channel {
             case DecryptionResult.Decrypted(var sender, var addressing, var frames) -> {
                 events.accept(new NodeEvent.DatagramReceived(datagram.length));
                 if (proofs.received(from, datagram.length)) {
-                    seal.admit(sender.id(), datagram);
+                    cipher.admit(sender.id(), datagram);
                 }
                 while (frames.hasRemaining() && !closed) {
                     receive(sender, addressing, frames);
                 }
                 advanceIfAcknowledged(sender.id());
                 if (!closed && proofs.isUnverified(from)) {
-                    unauthenticated.accept(sender);
+                    unverifiedSenderListener.accept(sender);
                 }
             }
         }
@@ -316,7 +316,7 @@ public final class Channel {
 
     private void ringBy(long dueNanos, long nowNanos) {
         if (dueNanos != Long.MAX_VALUE) {
-            alarm.ringBy(dueNanos, nowNanos);
+            alarm.scheduleBy(dueNanos, nowNanos);
         }
     }
 

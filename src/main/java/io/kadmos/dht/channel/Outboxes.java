@@ -26,17 +26,17 @@ final class Outboxes {
 
     private final int capacityBytes;
     private final EventLoop loop;
-    private final Consumer<Outbox> departure;
+    private final Consumer<Outbox> sender;
     private final Map<Contact, Outbox> open = new LinkedHashMap<>();
     private final Deque<Outbox> spare = new ArrayDeque<>();
     private @Nullable Outbox single;
     private boolean flushAwaited;
 
-    /** Outboxes whose gathered frames go to {@code departure}. */
-    Outboxes(int capacityBytes, EventLoop loop, Consumer<Outbox> departure) {
+    /** Outboxes whose gathered frames go to {@code sender}. */
+    Outboxes(int capacityBytes, EventLoop loop, Consumer<Outbox> sender) {
         this.capacityBytes = capacityBytes;
         this.loop = loop;
-        this.departure = departure;
+        this.sender = sender;
     }
 
     /** The buffer to which a frame of this length, at most the capacity, is appended for a peer. */
@@ -54,7 +54,7 @@ final class Outboxes {
         if (outbox == null) {
             outbox = open(to);
         } else if (!outbox.hasCapacity(frameBytes)) {
-            depart(outbox);
+            sendOutbox(outbox);
         }
         return outbox;
     }
@@ -75,7 +75,7 @@ final class Outboxes {
                 : new Outbox(to, frameBytes);
         single = outbox;
         frame.accept(outbox.frames());
-        depart(outbox);
+        sendOutbox(outbox);
     }
 
     /** Sends all gathered frames, in the order in which the peers were first written to. */
@@ -84,7 +84,7 @@ final class Outboxes {
         List<Outbox> leaving = new ArrayList<>(open.values());
         open.clear();
         for (Outbox outbox : leaving) {
-            depart(outbox);
+            sendOutbox(outbox);
             if (spare.size() < MAX_SPARE) {
                 spare.push(outbox);
             }
@@ -104,9 +104,9 @@ final class Outboxes {
         return outbox;
     }
 
-    private void depart(Outbox outbox) {
+    private void sendOutbox(Outbox outbox) {
         if (!outbox.isEmpty()) {
-            departure.accept(outbox);
+            sender.accept(outbox);
             outbox.clear();
         }
     }

@@ -42,13 +42,13 @@ final class Candidate {
     }
 
     /** Whether the contact can still become one of the closest responsive contacts. */
-    boolean isHopeful() {
+    boolean isViable() {
         return progress != Progress.FAILED && progress != Progress.ABANDONED;
     }
 
     /** Whether the contact has responded or can still respond in time. */
-    boolean isPromising() {
-        return isHopeful() && progress != Progress.OVERDUE;
+    boolean isViableAndOnTime() {
+        return isViable() && progress != Progress.OVERDUE;
     }
 
     boolean isUnderWay() {

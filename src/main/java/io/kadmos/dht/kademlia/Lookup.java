@@ -52,19 +52,19 @@ public final class Lookup {
         this.alpha = alpha;
         this.shortlist = new Shortlist(target, CANDIDATES_PER_RESULT * k);
         this.widening = new Widening(target, shortlist, k, alpha);
-        start.forEach(contact -> hear(contact, 1));
+        start.forEach(contact -> addCandidate(contact, 1));
     }
 
     /** The next step. The driver calls this again after every {@code Ask} and after every report. */
     public LookupStep next() {
         if (isFound) {
-            return places() > 0 ? new LookupStep.Wait() : done(LookupEnd.FOUND);
+            return requestsInFlight() > 0 ? new LookupStep.Wait() : done(LookupEnd.FOUND);
         }
         Optional<LookupStep.Ask> nextRequest = nextRequest();
         if (nextRequest.isEmpty()) {
             return isOver() ? done(responded() < k ? LookupEnd.EXHAUSTED : LookupEnd.CONVERGED) : new LookupStep.Wait();
         }
-        if (places() >= alpha) {
+        if (requestsInFlight() >= alpha) {
             return new LookupStep.Wait();
         }
         return requests < REQUESTS_PER_RESULT * k ? ask(nextRequest.get()) : endWithoutAsking();
@@ -75,9 +75,9 @@ public final class Lookup {
         Candidate candidate = shortlist.get(id);
         if (candidate != null && candidate.isUnderWay()) {
             candidate.become(Progress.ANSWERED);
-            take(named, candidate.hop());
+            addCandidates(named, candidate.hop());
         } else if (candidate != null && widening.ended(id)) {
-            take(named, candidate.hop() + 1);
+            addCandidates(named, candidate.hop() + 1);
         }
     }
 
@@ -117,20 +117,20 @@ public final class Lookup {
         isFound = true;
     }
 
-    private void take(List<Contact> named, int hop) {
+    private void addCandidates(List<Contact> named, int hop) {
         hops = Math.max(hops, hop);
-        named.stream().limit(Response.MAX_CONTACTS).forEach(contact -> hear(contact, hop + 1));
+        named.stream().limit(Response.MAX_CONTACTS).forEach(contact -> addCandidate(contact, hop + 1));
     }
 
-    private void hear(Contact contact, int hop) {
+    private void addCandidate(Contact contact, int hop) {
         if (!contact.id().equals(self)) {
-            shortlist.hear(contact, hop);
+            shortlist.add(contact, hop);
         }
     }
 
     /** The next request, if any: to the closest contact not yet queried, or one that widens the lookup. */
     private Optional<LookupStep.Ask> nextRequest() {
-        Optional<Candidate> heardOf = shortlist.closest(k, Candidate::isPromising).stream()
+        Optional<Candidate> heardOf = shortlist.closest(k, Candidate::isViableAndOnTime).stream()
                 .filter(candidate -> candidate.is(Progress.HEARD_OF)).findFirst();
         return responded() == 0 || heardOf.filter(widening::comesAfter).isPresent()
                 ? heardOf.map(candidate -> new LookupStep.Ask(candidate.contact(), candidate.hop(), target))
@@ -151,7 +151,7 @@ public final class Lookup {
     /** Whether the lookup has no response to wait for. */
     private boolean isOver() {
         return !widening.isAwaited() && responded() >= shortlist.count(Candidate::isUnderWay)
-                && shortlist.closest(k, Candidate::isHopeful).stream()
+                && shortlist.closest(k, Candidate::isViable).stream()
                         .allMatch(candidate -> candidate.is(Progress.ANSWERED));
     }
 
@@ -172,7 +172,7 @@ public final class Lookup {
     }
 
     /** How many requests currently count towards α. */
-    private int places() {
-        return shortlist.count(candidate -> candidate.is(Progress.WAITING)) + widening.places();
+    private int requestsInFlight() {
+        return shortlist.count(candidate -> candidate.is(Progress.WAITING)) + widening.requestsInFlight();
     }
 }

@@ -73,7 +73,7 @@ final class RunningLookup<F> {
         Request request = isAtTarget ? query.request() : new Request.FindNode(step.point());
         context.caller().call(contact, request, Call.within(callTimeout), result -> {
             watch.end();
-            Optional<Reply<F>> reply = take(contact, result, isAtTarget ? query::read : RunningLookup::readNodes);
+            Optional<Reply<F>> reply = readReply(contact, result, isAtTarget ? query::read : RunningLookup::readNodes);
             Outcome outcome = outcome(result, reply);
             List<Contact> named = reply.map(Reply::named).orElse(List.of());
             watchers.trace()
@@ -88,7 +88,7 @@ final class RunningLookup<F> {
         });
     }
 
-    private Optional<Reply<F>> take(
+    private Optional<Reply<F>> readReply(
             Contact contact, CallResult result, Function<Response, Optional<Reply<F>>> reader) {
         Optional<Reply<F>> reply = switch (result) {
             case CallResult.Responded(Response response, Duration _) -> {

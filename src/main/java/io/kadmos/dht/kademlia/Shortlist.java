@@ -29,7 +29,7 @@ final class Shortlist {
         return candidates.get(id);
     }
 
-    void hear(Contact contact, int hop) {
+    void add(Contact contact, int hop) {
         Candidate known = candidates.get(contact.id());
         if (known != null) {
             known.heardElsewhere(contact, hop);

@@ -77,7 +77,7 @@ final class Widening {
     }
 
     /** How many widening requests count towards α. */
-    int places() {
+    int requestsInFlight() {
         return awaited.size();
     }
 
@@ -93,7 +93,7 @@ final class Widening {
     private boolean isNeeded() {
         boolean isAllWithinReach = shortlist.all().size() < Response.MAX_CONTACTS || (hasBegun() && lastBit == 0);
         return !isAllWithinReach
-                && shortlist.closest(k, Candidate::isPromising).stream().filter(this::isWithinReach).count() < k;
+                && shortlist.closest(k, Candidate::isViableAndOnTime).stream().filter(this::isWithinReach).count() < k;
     }
 
     /** Moves to the subtree of the farthest contact named or, if widening has begun, to the next farther subtree. */

@@ -44,33 +44,33 @@ final class Handshake {
     private final AddressBook book;
     private final MembershipContext context;
     private final MembershipSettings settings;
-    private final Consumer<HandshakeResult> met;
+    private final Consumer<HandshakeResult> results;
     /** The set is never iterated, so its order does not matter. */
     private final Set<Contact> underWay = new HashSet<>();
-    private final IdentityConflictResolver contests;
+    private final IdentityConflictResolver conflictResolver;
     private final VersionCheck versions;
-    private boolean hasGivenWay;
+    private boolean hasYielded;
 
     Handshake(LocalNode self, Supplier<Introduction> introduction, AddressBook book, MembershipContext context,
-            MembershipSettings settings, Consumer<HandshakeResult> met) {
+            MembershipSettings settings, Consumer<HandshakeResult> results) {
         this.self = self;
         this.introduction = introduction;
         this.book = book;
         this.context = context;
         this.settings = settings;
-        this.met = met;
-        this.contests = new IdentityConflictResolver(book, context, introduction, settings, met, this::initiate);
+        this.results = results;
+        this.conflictResolver = new IdentityConflictResolver(book, context, introduction, settings, results, this::initiate);
         this.versions = new VersionCheck(book, context.metadata());
     }
 
     /** Yields to another process with this identity: starts no more handshakes, and responds with the state GONE. */
-    void giveWay() {
-        hasGivenWay = true;
+    void yieldIdentity() {
+        hasYielded = true;
     }
 
     /** Whether the process at this contact lost an identity conflict to another process with the same disk. */
     boolean hasLost(Contact contact) {
-        return contests.hasLost(contact);
+        return conflictResolver.hasLost(contact);
     }
 
     /** Whether the version of the process at this contact lacks a permanent feature that is on. */
@@ -91,7 +91,7 @@ final class Handshake {
     }
 
     private void initiate(Contact to, Call call) {
-        if (hasGivenWay || to.id().equals(self.id()) || underWay.size() >= MAX_HANDSHAKES || !underWay.add(to)) {
+        if (hasYielded || to.id().equals(self.id()) || underWay.size() >= MAX_HANDSHAKES || !underWay.add(to)) {
             return;
         }
         Introduction reported = introduction.get();
@@ -108,9 +108,9 @@ final class Handshake {
     void reply(Request.Hello request, Contact caller, Consumer<Response> reply) {
         Introduction theirs = request.introduction();
         if (request.competitor() != null && !request.competitor().equals(introduction.get().advertised())) {
-            met.accept(new HandshakeResult.Contested(request.competitor()));
+            results.accept(new HandshakeResult.Contested(request.competitor()));
         }
-        if (hasGivenWay) {
+        if (hasYielded) {
             reply.accept(request.competitor() == null
                     ? new Response.Busy()
                     : new Response.Welcome(introduction.get().ofOneGone()));
@@ -145,7 +145,7 @@ final class Handshake {
         if (!own.disk().equals(theirs.disk())) {
             return IdentityConflictResolver.nameTaken(own);
         }
-        met.accept(new HandshakeResult.Contested(theirs.advertised()));
+        results.accept(new HandshakeResult.Contested(theirs.advertised()));
         boolean wasHereFirst = own.state() != NodeState.JOINING && theirs.state() == NodeState.JOINING;
         return wasHereFirst
                 ? IdentityConflictResolver.diskTaken(new Contact(self.id(), own.advertised()))
@@ -166,7 +166,7 @@ final class Handshake {
             initiateWithSender(advertised);
         }
         if (isNews) {
-            book.peer(advertised.id()).ifPresent(peer -> met.accept(new HandshakeResult.Incoming(peer)));
+            book.peer(advertised.id()).ifPresent(peer -> results.accept(new HandshakeResult.Incoming(peer)));
         }
     }
 
@@ -176,7 +176,7 @@ final class Handshake {
         }
         switch (response) {
             case Response.Welcome(Introduction theirs) -> welcomed(to, theirs, roundTrip);
-            case Response.Disagrees refusal -> met.accept(new HandshakeResult.Refused(to, refusal));
+            case Response.Disagrees refusal -> results.accept(new HandshakeResult.Refused(to, refusal));
             // Busy, Unsupported or an unexpected response counts as no response.
             case Response other -> LOG.debug("handshake failed peer={} response={}", to, other.typeName());
         }
@@ -188,7 +188,7 @@ final class Handshake {
         if (!isWhoWasAsked) {
             LOG.debug("unexpected node responded peer={} name={}", to, theirs.nodeName());
         } else if (contact.id().equals(self.id())) {
-            met.accept(theirs.disk().equals(self.disk())
+            results.accept(theirs.disk().equals(self.disk())
                     ? new HandshakeResult.Ourselves(to.endpoint())
                     : new HandshakeResult.Refused(contact, IdentityConflictResolver.nameTaken(theirs)));
         } else if (!reportsOtherCluster(theirs)) {
@@ -208,9 +208,9 @@ final class Handshake {
             return;
         }
         switch (book.responded(contact, theirs, context.now())) {
-            case AddressUpdate.New(Peer peer) -> meet(peer, true, theirs, roundTrip);
-            case AddressUpdate.Changed(Peer _, Peer peer) -> meet(peer, true, theirs, roundTrip);
-            case AddressUpdate.Same(Peer peer) -> meet(peer, false, theirs, roundTrip);
+            case AddressUpdate.New(Peer peer) -> reportHandshake(peer, true, theirs, roundTrip);
+            case AddressUpdate.Changed(Peer _, Peer peer) -> reportHandshake(peer, true, theirs, roundTrip);
+            case AddressUpdate.Same(Peer peer) -> reportHandshake(peer, false, theirs, roundTrip);
             case AddressUpdate.Competitor(Peer known) -> contest(known, contact, theirs, _ -> {});
             case AddressUpdate.Outdated(Peer known) ->
                 LOG.debug("outdated handshake response peer={}", known.contact());
@@ -238,15 +238,15 @@ final class Handshake {
         return one.state() != other.state() || !one.announcement().equals(other.announcement());
     }
 
-    private void meet(Peer peer, boolean isNews, Introduction theirs, Duration roundTrip) {
-        met.accept(new HandshakeResult.Met(peer, isNews, theirs.wallMillis(), roundTrip));
+    private void reportHandshake(Peer peer, boolean isNews, Introduction theirs, Duration roundTrip) {
+        results.accept(new HandshakeResult.Met(peer, isNews, theirs.wallMillis(), roundTrip));
         if (isNews && !peer.contact().endpoint().equals(theirs.advertised())) {
             initiate(new Contact(peer.id(), theirs.advertised()));
         }
     }
 
     private void contest(Peer known, Contact challenger, Introduction theirs, Consumer<Response> reply) {
-        contests.decide(known, new IdentityConflictResolver.Challenger(challenger, theirs, reply));
+        conflictResolver.decide(known, new IdentityConflictResolver.Challenger(challenger, theirs, reply));
     }
 
     private boolean reportsOtherCluster(Introduction theirs) {
@@ -255,7 +255,7 @@ final class Handshake {
         if (clusterId == null || ours.isEmpty() || ours.get().equals(clusterId)) {
             return false;
         }
-        met.accept(new HandshakeResult.OtherCluster(theirs.nodeName(), clusterId));
+        results.accept(new HandshakeResult.OtherCluster(theirs.nodeName(), clusterId));
         return true;
     }
 

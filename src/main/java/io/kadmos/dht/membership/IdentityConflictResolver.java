@@ -63,7 +63,7 @@ final class IdentityConflictResolver {
     private final Duration waitLimit;
     /** Number of consecutive unanswered requests after which a process with the same disk is considered gone. */
     private final int unansweredByRemoved;
-    private final Consumer<HandshakeResult> met;
+    private final Consumer<HandshakeResult> results;
     private final Consumer<Contact> initiate;
     /** The nodes for which a check is in progress. The set is never iterated. */
     private final Set<Id> open = new HashSet<>();
@@ -73,13 +73,13 @@ final class IdentityConflictResolver {
     private final SequencedMap<Contact, Long> losers = new LinkedHashMap<>();
 
     IdentityConflictResolver(AddressBook book, MembershipContext context, Supplier<Introduction> introduction,
-            MembershipSettings settings, Consumer<HandshakeResult> met, Consumer<Contact> initiate) {
+            MembershipSettings settings, Consumer<HandshakeResult> results, Consumer<Contact> initiate) {
         this.book = book;
         this.context = context;
         this.introduction = introduction;
         this.waitLimit = settings.callTimeout().dividedBy(2);
         this.unansweredByRemoved = settings.missedPings();
-        this.met = met;
+        this.results = results;
         this.initiate = initiate;
     }
 
@@ -162,7 +162,7 @@ final class IdentityConflictResolver {
 
     private void decide(Peer known, Challenger challenger, CallResult result) {
         if (result instanceof CallResult.Responded(Response.Welcome(Introduction present), Duration _)
-                && keepsThePlace(present, known, challenger)) {
+                && incumbentWins(present, known, challenger)) {
             if (isStillKnown(known)) {
                 book.succeed(book.holderOf(known), present.start());
             }
@@ -175,14 +175,14 @@ final class IdentityConflictResolver {
     }
 
     /** The known process wins, and so does its restart at the same address against a challenger from elsewhere. */
-    private boolean keepsThePlace(Introduction present, Peer known, Challenger challenger) {
+    private boolean incumbentWins(Introduction present, Peer known, Challenger challenger) {
         boolean isRestart = present.disk().equals(known.disk()) && present.isOfAnotherProcess(challenger.introduction)
                 && !challenger.contact.equals(book.holderOf(known));
         return present.state() != NodeState.GONE && (isRestart || !present.isOfAnotherProcess(known.introduction()));
     }
 
     private void refuse(Peer known, Challenger challenger) {
-        met.accept(new HandshakeResult.DuplicateName(known));
+        results.accept(new HandshakeResult.DuplicateName(known));
         if (!known.disk().equals(challenger.introduction.disk())) {
             challenger.reply.accept(nameTaken(known.introduction()));
             return;

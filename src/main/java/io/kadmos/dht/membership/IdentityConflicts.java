@@ -50,7 +50,7 @@ final class IdentityConflicts {
     Optional<String> otherCluster(String explanation) {
         Encounter last = otherCluster;
         otherCluster = new Encounter(explanation, now.get());
-        return news(last, explanation);
+        return ifChanged(last, explanation);
     }
 
     /** Records that another process claims to be this node. Returns the explanation if it is new. */
@@ -59,7 +59,7 @@ final class IdentityConflicts {
                 + ": it has the same name, or a copy of this data directory; stop that process";
         Encounter last = competitor;
         competitor = new Encounter(explanation, now.get());
-        return news(last, explanation);
+        return ifChanged(last, explanation);
     }
 
     /** Why other nodes reject this node. */
@@ -68,17 +68,17 @@ final class IdentityConflicts {
     }
 
     /** The explanation of a recent conflict, including what to do about it. */
-    Optional<String> lately() {
-        return lately(competitor).or(() -> lately(otherCluster));
+    Optional<String> recent() {
+        return recent(competitor).or(() -> recent(otherCluster));
     }
 
-    private Optional<String> lately(@Nullable Encounter encounter) {
+    private Optional<String> recent(@Nullable Encounter encounter) {
         return Optional.ofNullable(encounter)
                 .filter(met -> now.get().since(met.when).compareTo(REMEMBERED_ENCOUNTER) < 0)
                 .map(Encounter::explanation);
     }
 
-    private static Optional<String> news(@Nullable Encounter last, String explanation) {
+    private static Optional<String> ifChanged(@Nullable Encounter last, String explanation) {
         return last != null && last.explanation.equals(explanation) ? Optional.empty() : Optional.of(explanation);
     }
 }

@@ -39,7 +39,7 @@ final class Join {
 
     private final Id self;
     private final AddressBook book;
-    private final Handshake hello;
+    private final Handshake handshake;
     private final LookupDriver lookups;
     private final BucketUpkeep upkeep;
     private final MembershipContext context;
@@ -54,10 +54,10 @@ final class Join {
     private @Nullable Duration firstResolvedAt;
     private @Nullable Timer timer;
 
-    Join(Id self, AddressBook book, Handshake hello, LookupDriver lookups, BucketUpkeep upkeep, Context context) {
+    Join(Id self, AddressBook book, Handshake handshake, LookupDriver lookups, BucketUpkeep upkeep, Context context) {
         this.self = self;
         this.book = book;
-        this.hello = hello;
+        this.handshake = handshake;
         this.lookups = lookups;
         this.upkeep = upkeep;
         this.context = context.membership();
@@ -80,8 +80,8 @@ final class Join {
     }
 
     void start() {
-        context.metadata().peers().forEach(hello::initiate);
-        seek();
+        context.metadata().peers().forEach(handshake::initiate);
+        discoverPeers();
     }
 
     void close() {
@@ -90,14 +90,14 @@ final class Join {
         }
     }
 
-    void foundOurselves(Endpoint endpoint) {
+    void addOwnEndpoint(Endpoint endpoint) {
         if (ownEndpoints.size() < MAX_OWN_ENDPOINTS) {
             ownEndpoints.add(endpoint);
         }
     }
 
     /** Records a response from a node that was unknown or has changed state. Starts the join if necessary. */
-    void met() {
+    void onPeerResponded() {
         if (!hasJoined) {
             hasJoined = true;
             lookups.closest(self, LookupTrace.NONE, _ -> upkeep.refreshFarther());
@@ -120,7 +120,7 @@ final class Join {
         return book.heardCount() == 0 || (wanted.isUrgent() && !unknown().isEmpty());
     }
 
-    private void seek() {
+    private void discoverPeers() {
         context.seeds().resolve(this::contactSeeds);
         rememberPeers(context.metadata());
         if (book.heardCount() == 0) {
@@ -128,7 +128,7 @@ final class Join {
         } else {
             explore(context.random());
         }
-        timer = context.loop().schedule(pause(), this::seek);
+        timer = context.loop().schedule(pause(), this::discoverPeers);
     }
 
     /** Looks up a wanted node that is unknown, or a random id if all wanted nodes are known. */
@@ -157,7 +157,7 @@ final class Join {
         resolvedSeeds = seeds.stream().distinct().limit(MAX_SEEDS).toList();
         firstResolvedAt = firstResolvedAt == null ? context.loop().uptime() : firstResolvedAt;
         resolvedSeeds.stream().filter(seed -> !hasResponded(seed))
-                .forEach(seed -> hello.initiate(Contact.unidentified(seed)));
+                .forEach(seed -> handshake.initiate(Contact.unidentified(seed)));
     }
 
     /** The pause is half fixed, half random, so that nodes that start together do not stay in step. */

@@ -52,33 +52,33 @@ final class Liveness {
     private final MembershipSettings settings;
     private final MembershipContext context;
     private final BooleanSupplier needsTime;
-    private final Consumer<Sign> signs;
+    private final Consumer<Event> events;
     /** By node; every tick removes the nodes that are not in the address book. */
-    private final Map<Id, Watch> watches = new TreeMap<>();
+    private final Map<Id, PingState> pingStates = new TreeMap<>();
 
     private @Nullable Timer timer;
 
     /** Pings every node in every interval while this node needs to confirm the time. */
     Liveness(AddressBook book, MembershipSettings settings, MembershipContext context, BooleanSupplier needsTime,
-            Consumer<Sign> signs) {
+            Consumer<Event> events) {
         this.book = book;
         this.settings = settings;
         this.context = context;
         this.needsTime = needsTime;
-        this.signs = signs;
+        this.events = events;
     }
 
     /** A failure detector event: a node recovered or became suspect, or its clock was measured. */
-    sealed interface Sign {
+    sealed interface Event {
 
         /** A suspect node was heard again. */
-        record Returned(Peer peer) implements Sign {}
+        record Returned(Peer peer) implements Event {}
 
         /** A node became suspect. */
-        record Silent(Peer peer) implements Sign {}
+        record Silent(Peer peer) implements Event {}
 
         /** A known node responded to a ping. */
-        record Responded(Peer peer, Response.Pong pong, Duration roundTrip) implements Sign {}
+        record Responded(Peer peer, Response.Pong pong, Duration roundTrip) implements Event {}
     }
 
     void start() {
@@ -92,8 +92,8 @@ final class Liveness {
     }
 
     /** Records that a node completed a handshake. */
-    void met(Peer peer) {
-        watch(peer).timedOut = 0;
+    void onHandshake(Peer peer) {
+        pingState(peer).timedOut = 0;
         heard(peer.id());
         if (needsTime.getAsBoolean()) {
             ping(peer.contact(), _ -> {});
@@ -102,27 +102,27 @@ final class Liveness {
 
     /** Notes that a node was heard from its known address. */
     void heard(Id id) {
-        Watch watch = watches.get(id);
-        if (watch != null) {
-            watch.missed = 0;
+        PingState pingState = pingStates.get(id);
+        if (pingState != null) {
+            pingState.missed = 0;
         }
-        book.heard(id, context.now()).ifPresent(peer -> signs.accept(new Sign.Returned(peer)));
+        book.heard(id, context.now()).ifPresent(peer -> events.accept(new Event.Returned(peer)));
     }
 
     /** Records that a node did not respond to a request. */
     void missed(Id id) {
-        Watch watch = watches.computeIfAbsent(id, _ -> new Watch(Duration.ZERO));
-        watch.missed++;
-        if (watch.missed >= settings.missedPings() || watch.timedOut >= 2 * settings.missedPings()) {
-            book.suspect(id).ifPresent(peer -> signs.accept(new Sign.Silent(peer)));
+        PingState pingState = pingStates.computeIfAbsent(id, _ -> new PingState(Duration.ZERO));
+        pingState.missed++;
+        if (pingState.missed >= settings.missedPings() || pingState.timedOut >= 2 * settings.missedPings()) {
+            book.suspect(id).ifPresent(peer -> events.accept(new Event.Silent(peer)));
         }
     }
 
     /** Pings a contact immediately and reports whether it responded within one ping interval. */
-    void ping(Contact contact, Consumer<Boolean> isThere) {
+    void ping(Contact contact, Consumer<Boolean> responded) {
         Request ping = new Request.Ping(context.loop().wallTime().toEpochMilli());
         context.caller().call(contact, ping, Call.within(settings.pingInterval()),
-                result -> isThere.accept(take(contact, result)));
+                result -> responded.accept(recordPingResult(contact, result)));
     }
 
     /** How much longer than one interval it takes to ping every node once; zero in a small cluster. */
@@ -131,58 +131,58 @@ final class Liveness {
     }
 
     private void tick() {
-        watches.keySet().removeIf(id -> book.peer(id).isEmpty());
-        due().forEach(this::ask);
+        pingStates.keySet().removeIf(id -> book.peer(id).isEmpty());
+        due().forEach(this::sendDuePing);
         start();
     }
 
     private List<Peer> due() {
         int heardIntervals = needsTime.getAsBoolean() ? 1 : HEARD_INTERVALS;
-        Comparator<Peer> askedLongestAgo = Comparator.comparing(peer -> watch(peer).lastAsked);
+        Comparator<Peer> askedLongestAgo = Comparator.comparing(peer -> pingState(peer).lastAsked);
         List<Peer> due = book.peers().stream().filter(peer -> isDue(peer, heardIntervals)).sorted(askedLongestAgo)
                 .toList();
-        return Stream.concat(due.stream().filter(this::isDoubtful),
-                due.stream().filter(peer -> !isDoubtful(peer)).limit(MAX_PINGS)).toList();
+        return Stream.concat(due.stream().filter(this::hasMissedLastPing),
+                due.stream().filter(peer -> !hasMissedLastPing(peer)).limit(MAX_PINGS)).toList();
     }
 
-    private boolean isDoubtful(Peer peer) {
-        return !peer.isSuspect() && watch(peer).timedOut > 0;
+    private boolean hasMissedLastPing(Peer peer) {
+        return !peer.isSuspect() && pingState(peer).timedOut > 0;
     }
 
     private boolean isDue(Peer peer, int heardIntervals) {
-        Watch watch = watch(peer);
-        if (peer.state() == NodeState.GONE || watch.isBeingAsked) {
+        PingState pingState = pingState(peer);
+        if (peer.state() == NodeState.GONE || pingState.isBeingAsked) {
             return false;
         }
         return peer.isSuspect()
-                ? isOver(SUSPECT_INTERVALS, watch.lastAsked)
-                : isDoubtful(peer) || isOver(1, peer.lastHeard().uptime()) || isOver(heardIntervals, watch.lastAsked);
+                ? haveElapsed(SUSPECT_INTERVALS, pingState.lastAsked)
+                : hasMissedLastPing(peer) || haveElapsed(1, peer.lastHeard().uptime()) || haveElapsed(heardIntervals, pingState.lastAsked);
     }
 
-    private boolean isOver(int intervals, Duration since) {
+    private boolean haveElapsed(int intervals, Duration since) {
         Duration passed = context.loop().uptime().minus(since);
         return passed.compareTo(settings.pingInterval().multipliedBy(intervals)) >= 0;
     }
 
     /** The ping state of a node. For a new node, the handshake counts as its first ping. */
-    private Watch watch(Peer peer) {
-        return watches.computeIfAbsent(peer.id(), _ -> new Watch(peer.lastHeard().uptime()));
+    private PingState pingState(Peer peer) {
+        return pingStates.computeIfAbsent(peer.id(), _ -> new PingState(peer.lastHeard().uptime()));
     }
 
-    private void ask(Peer peer) {
-        Watch watch = watch(peer);
-        watch.isBeingAsked = true;
-        watch.lastAsked = context.loop().uptime();
-        ping(peer.contact(), isThere -> watch.isBeingAsked = false);
+    private void sendDuePing(Peer peer) {
+        PingState pingState = pingState(peer);
+        pingState.isBeingAsked = true;
+        pingState.lastAsked = context.loop().uptime();
+        ping(peer.contact(), responded -> pingState.isBeingAsked = false);
     }
 
-    private boolean take(Contact contact, CallResult result) {
-        book.peer(contact.id()).filter(peer -> peer.contact().equals(contact)).map(this::watch)
-                .ifPresent(watch -> watch.timedOut = result instanceof CallResult.TimedOut ? watch.timedOut + 1 : 0);
+    private boolean recordPingResult(Contact contact, CallResult result) {
+        book.peer(contact.id()).filter(peer -> peer.contact().equals(contact)).map(this::pingState)
+                .ifPresent(pingState -> pingState.timedOut = result instanceof CallResult.TimedOut ? pingState.timedOut + 1 : 0);
         if (result instanceof CallResult.Responded(Response.Pong pong, Duration roundTrip)) {
             heard(contact.id());
             book.peer(contact.id())
-                    .ifPresent(peer -> signs.accept(new Sign.Responded(peer, pong, roundTrip)));
+                    .ifPresent(peer -> events.accept(new Event.Responded(peer, pong, roundTrip)));
             return true;
         }
         missed(contact.id());
@@ -190,14 +190,14 @@ final class Liveness {
     }
 
     /** The state of the pings to one node: how many it missed in a row, and when it was pinged last. */
-    private static final class Watch {
+    private static final class PingState {
         private int missed;
         /** Unlike {@code missed}, this count is not reset by a request from the node. */
         private int timedOut;
         private boolean isBeingAsked;
         private Duration lastAsked;
 
-        Watch(Duration lastAsked) {
+        PingState(Duration lastAsked) {
             this.lastAsked = lastAsked;
         }
     }

@@ -14,7 +14,7 @@ import io.kadmos.dht.membership.peer.Peer;
  *
  * @param heard receives each contact that responded
  */
-record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liveness liveness, Consumer<Contact> heard)
+record LookupFindings(AddressBook book, RoutingTable table, Handshake handshake, Liveness liveness, Consumer<Contact> heard)
         implements
             LookupObserver {
 
@@ -37,6 +37,6 @@ record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liv
     public void named(List<Contact> contacts) {
         contacts.stream().filter(contact -> book.peer(contact.id()).isEmpty())
                 .filter(contact -> book.size() < FULL_MESH || table.hasCapacityFor(contact.id()))
-                .forEach(hello::initiate);
+                .forEach(handshake::initiate);
     }
 }

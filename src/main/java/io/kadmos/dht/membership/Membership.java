@@ -62,7 +62,7 @@ public final class Membership {
     private final ClusterTime time;
     private final RoutingTable table;
     private final LookupDriver lookups;
-    private final Handshake hello;
+    private final Handshake handshake;
     private final Liveness liveness;
     private final BucketUpkeep upkeep;
     private final Join join;
@@ -85,12 +85,12 @@ public final class Membership {
         time = new ClusterTime(book, context::now);
         identityConflicts = new IdentityConflicts(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
-        hello = new Handshake(self, this::introduction, book, context, settings, this::met);
-        liveness = new Liveness(book, settings, context, time::isInDoubt, this::sign);
+        handshake = new Handshake(self, this::introduction, book, context, settings, this::onHandshake);
+        liveness = new Liveness(book, settings, context, time::isInDoubt, this::onLivenessEvent);
         lookups = new LookupDriver(self.id(), table, kademlia, context.network(),
-                new LookupFindings(book, table, hello, liveness, this::heard), events);
+                new LookupFindings(book, table, handshake, liveness, this::heard), events);
         upkeep = new BucketUpkeep(table, lookups, liveness::ping, context.loop(), context.random(), kademlia);
-        join = new Join(self.id(), book, hello, lookups, upkeep,
+        join = new Join(self.id(), book, handshake, lookups, upkeep,
                 new Join.Context(context, settings, new FromBootstrap()));
         bootstrap = new Bootstrap(self, plan, book, settings,
                 new Bootstrap.Context(context, this::introduction, this::decided, this::seedsKnowNoCluster));
@@ -99,7 +99,7 @@ public final class Membership {
 
     /** Registers the handlers for all requests that this package serves. */
     public void registerHandlers(HandlerRegistry server) {
-        server.on(Request.Hello.class, hello::reply);
+        server.on(Request.Hello.class, handshake::reply);
         server.on(Request.Ping.class, this::reply);
         server.on(Request.FindNode.class, this::reply);
         server.on(Request.ProbePath.class, this::reply);
@@ -151,13 +151,13 @@ public final class Membership {
         if (isWhereItShouldBe) {
             liveness.heard(from.id());
         } else {
-            hello.initiateWithSender(from);
+            handshake.initiateWithSender(from);
         }
     }
 
     /** Challenges the node at an address that has not been verified since startup (protocol.md W15). */
     public void challenge(Contact from) {
-        hello.initiateWithSender(from);
+        handshake.initiateWithSender(from);
     }
 
     /**
@@ -169,19 +169,19 @@ public final class Membership {
     private void contested(String competitor) {
         if (!isContested) {
             isContested = true;
-            hello.giveWay();
+            handshake.yieldIdentity();
             listeners.contested().accept(competitor);
         }
     }
 
     /** Whether the process at this contact lost to another process with the same disk (protocol.md B8). */
     public boolean hasLost(Contact contact) {
-        return hello.hasLost(contact);
+        return handshake.hasLost(contact);
     }
 
     /** Whether the version of the process at this contact lacks a permanent feature that is on (protocol.md U4). */
     public boolean isTooOld(Contact contact) {
-        return hello.isTooOld(contact);
+        return handshake.isTooOld(contact);
     }
 
     /** The address at which another node responded; empty if the node is unknown. Takes constant time. */
@@ -279,14 +279,14 @@ public final class Membership {
 
     /** Records that the cluster imports a backup of another cluster, and notifies the other nodes. */
     public void announceRestore(Duration timeout, Consumer<Boolean> done) {
-        new RestoreAnnouncement(book, hello, context, timeout, done).start();
+        new RestoreAnnouncement(book, handshake, context, timeout, done).start();
     }
 
     /** The state of membership, for readiness and operators. */
     public MembershipStatus status() {
         return new MembershipStatus(bootstrap.bootstrapRecord().isPresent(), bootstrap.missing(),
                 bootstrap.disagreement(),
-                identityConflicts.nameTaken(), identityConflicts.lately(), skew(), time.isOutOfReach(), paths.narrow());
+                identityConflicts.nameTaken(), identityConflicts.recent(), skew(), time.isOutOfReach(), paths.narrow());
     }
 
     private void reply(Request.Ping ping, Contact caller, Consumer<Response> reply) {
@@ -307,51 +307,51 @@ public final class Membership {
     }
 
     void introduceEverywhere() {
-        contacts().forEach(hello::initiate);
+        contacts().forEach(handshake::initiate);
     }
 
-    private void met(HandshakeResult meeting) {
-        switch (meeting) {
-            case HandshakeResult.Met met -> met(met);
+    private void onHandshake(HandshakeResult result) {
+        switch (result) {
+            case HandshakeResult.Met met -> onHandshake(met);
             case HandshakeResult.Incoming(Peer peer) -> publishState(peer);
             case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
             case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("duplicate node name peer={}", known.contact());
             case HandshakeResult.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
             case HandshakeResult.Contested(Endpoint by) -> identityConflicts.competitor(by).ifPresent(LOG::warn);
-            case HandshakeResult.Ourselves(Endpoint endpoint) -> join.foundOurselves(endpoint);
+            case HandshakeResult.Ourselves(Endpoint endpoint) -> join.addOwnEndpoint(endpoint);
         }
     }
 
-    private void met(HandshakeResult.Met met) {
+    private void onHandshake(HandshakeResult.Met met) {
         Peer peer = met.peer();
         identityConflicts.welcomed(peer.contact().endpoint());
         time.reported(peer.id(), met.wallMillis(), met.roundTrip());
-        liveness.met(peer);
+        liveness.onHandshake(peer);
         upkeep.responded(peer.contact());
         if (met.isNews()) {
             publishState(peer);
-            join.met();
+            join.onPeerResponded();
         }
     }
 
-    private void sign(Liveness.Sign sign) {
-        switch (sign) {
-            case Liveness.Sign.Returned(Peer peer) -> {
+    private void onLivenessEvent(Liveness.Event event) {
+        switch (event) {
+            case Liveness.Event.Returned(Peer peer) -> {
                 upkeep.responded(peer.contact());
                 publishState(peer);
             }
-            case Liveness.Sign.Silent(Peer peer) -> {
+            case Liveness.Event.Silent(Peer peer) -> {
                 table.failed(peer.id());
                 time.silent(peer.id());
                 if (peer.state() == NodeState.SUSPECT) {
                     publishState(peer);
                 }
             }
-            case Liveness.Sign.Responded(Peer peer, Response.Pong pong, Duration roundTrip) -> {
+            case Liveness.Event.Responded(Peer peer, Response.Pong pong, Duration roundTrip) -> {
                 time.reported(peer.id(), pong, roundTrip);
                 Duration maxAge = settings.introductionAge().plus(pingDelay().multipliedBy(PINGS_PER_HANDSHAKE));
                 if (context.now().since(peer.introduced()).compareTo(maxAge) >= 0) {
-                    hello.initiate(peer.contact());
+                    handshake.initiate(peer.contact());
                 }
             }
         }

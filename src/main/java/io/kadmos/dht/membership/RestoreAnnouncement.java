@@ -18,16 +18,16 @@ final class RestoreAnnouncement {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final AddressBook book;
-    private final Handshake hello;
+    private final Handshake handshake;
     private final MembershipContext context;
     private final Duration deadline;
     private final Consumer<Boolean> done;
 
     /** @param done receives whether all live nodes confirmed within the timeout; nodes before 0.3.0 never do */
-    RestoreAnnouncement(AddressBook book, Handshake hello, MembershipContext context, Duration timeout,
+    RestoreAnnouncement(AddressBook book, Handshake handshake, MembershipContext context, Duration timeout,
             Consumer<Boolean> done) {
         this.book = book;
-        this.hello = hello;
+        this.handshake = handshake;
         this.context = context;
         this.deadline = context.loop().uptime().plus(timeout);
         this.done = done;
@@ -44,7 +44,7 @@ final class RestoreAnnouncement {
             done.accept(unaware.isEmpty());
             return;
         }
-        unaware.forEach(hello::initiate);
+        unaware.forEach(handshake::initiate);
         context.loop().schedule(POLL_INTERVAL, this::notifyPeers);
     }
 }

@@ -201,7 +201,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case AlreadyBootstrapped(var bootstrapped) -> new AlreadyBootstrapped(bootstrapped.with(features));
             case ListKeys(var range, var limit, var expectedDigest, _) ->
                 new ListKeys(range, limit, expectedDigest, since);
-            case ListStateTransfer(var taking, var after, _) -> new ListStateTransfer(taking, after, isLongPage);
+            case ListStateTransfer(var transfer, var after, _) -> new ListStateTransfer(transfer, after, isLongPage);
             case StateTransferPage page -> withClosedTimestamp(page);
             case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withClosedTimestamp).toList());
             case Message other -> other;

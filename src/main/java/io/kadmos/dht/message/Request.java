@@ -331,11 +331,11 @@ public sealed interface Request extends Message {
      * @param isLong whether the page may have {@link Response.StateTransferPage#MAX_ROWS} rows; not carried inside
      *     {@link ListSlots}, and ignored before 0.4.0
      */
-    record ListStateTransfer(SlotTransition taking, @Nullable Key after, boolean isLong) implements RowsRequest {
+    record ListStateTransfer(SlotTransition transfer, @Nullable Key after, boolean isLong) implements RowsRequest {
 
         /** Requests a page of the usual length. */
-        public ListStateTransfer(SlotTransition taking, @Nullable Key after) {
-            this(taking, after, false);
+        public ListStateTransfer(SlotTransition transfer, @Nullable Key after) {
+            this(transfer, after, false);
         }
     }
 

@@ -68,8 +68,8 @@ final class RequestCodec {
             case AnnounceTransitions(var transitions) -> out.list(transitions, Writer::slotTransition);
             case CompareConfigurations(var digests) -> out.list(digests, Writer::u64);
             case PreCopy(var slots, var members) -> out.list(slots, Writer::where).list(members, Writer::member);
-            case ListStateTransfer(var taking, var after, _) ->
-                out.slotTransition(taking).optional(after, Writer::key);
+            case ListStateTransfer(var transfer, var after, _) ->
+                out.slotTransition(transfer).optional(after, Writer::key);
             case FetchRecords(var where, var keys) -> out.where(where).list(keys, Writer::key);
             case CompareDisk(var verifier, var disk, var edits) -> out.disk(verifier).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);

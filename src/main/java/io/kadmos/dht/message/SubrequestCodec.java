@@ -22,14 +22,14 @@ final class SubrequestCodec {
     private @Nullable ConfigurationTransition before;
 
     void write(Writer out, RowsRequest request) {
-        if (!(request instanceof ListStateTransfer(var taking, var after, _))) {
+        if (!(request instanceof ListStateTransfer(var transfer, var after, _))) {
             RequestCodec.write(request, out.u8(request.type().code()));
             return;
         }
-        ConfigurationTransition transition = taking.transition();
+        ConfigurationTransition transition = transfer.transition();
         Configuration previous = transition.previous();
         if (previous != null && isAlike(previous, transition.current())) {
-            out.u8(ALIKE).slot(taking.slot()).u32(previous.epoch()).u32(transition.epoch())
+            out.u8(ALIKE).slot(transfer.slot()).u32(previous.epoch()).u32(transition.epoch())
                     .optional(after, Writer::key);
         } else {
             RequestCodec.write(request, out.u8(request.type().code()));
@@ -52,7 +52,7 @@ final class SubrequestCodec {
             case LIST_ROWS -> (RowsRequest) RequestCodec.read(type, in);
             case LIST_STATE_TRANSFER -> {
                 ListStateTransfer request = (ListStateTransfer) RequestCodec.read(type, in);
-                before = request.taking().transition();
+                before = request.transfer().transition();
                 yield request;
             }
             default -> throw new IllegalArgumentException(type.typeName() + " is not a request for rows");

@@ -110,7 +110,7 @@ final class RunningNode {
         rpc.onContest(membership::hasLost, membership::challenge);
         rpc.exclude(membership::isTooOld);
         membership.time().among(stored.table()::otherMembers);
-        clock.heed(membership.time());
+        clock.useEvidence(membership.time());
         rpc.onReading(membership.time());
     }
 

@@ -56,8 +56,8 @@ final class SlotParts {
     private final Rebalancing rebalancing;
     private final Releases releases;
     private final Drain drain;
-    private final RollbackDetector verifiers;
-    private final SoleReplicaCheck solitude;
+    private final RollbackDetector rollbackDetector;
+    private final SoleReplicaCheck soleReplicaCheck;
     private final RecoveryServer recoveryServer;
     private final Recovery recovery;
     private final TransferProgress incoming = new TransferProgress();
@@ -94,11 +94,11 @@ final class SlotParts {
                 rebalancing::checkSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
         recovery = new Recovery(context, membership);
-        verifiers = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
-        solitude = new SoleReplicaCheck(context, storage.metadata(), gossip);
+        rollbackDetector = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
+        soleReplicaCheck = new SoleReplicaCheck(context, storage.metadata(), gossip);
         context.table().onChange(slot -> {
             stateTransfers.changed(slot);
-            verifiers.changed(slot);
+            rollbackDetector.changed(slot);
         });
     }
 
@@ -117,7 +117,7 @@ final class SlotParts {
         locator.register(server);
         peerViews.register(server);
         releases.register(server);
-        verifiers.register(server);
+        rollbackDetector.register(server);
         recoveryServer.register(server);
     }
 
@@ -130,14 +130,14 @@ final class SlotParts {
         peerViews.start();
         placement.watch(loop);
         rebalancing.start();
-        verifiers.start();
-        solitude.start();
+        rollbackDetector.start();
+        soleReplicaCheck.start();
     }
 
     /** Another node was discovered or has changed state. */
     void entered(Peer peer) {
-        verifiers.entered(peer.state());
-        solitude.entered(peer.contact(), peer.state());
+        rollbackDetector.entered(peer.state());
+        soleReplicaCheck.entered(peer.contact(), peer.state());
         if (peer.state() == NodeState.DRAINING) {
             rebalancing.checkSoon();
         }

@@ -23,18 +23,18 @@ public final class Votes {
     private final List<Member> members;
     private final int needed;
     /** The bit of the member whose vote counts twice; zero if there is none. */
-    private final long twice;
+    private final long doubleVoter;
     /** One bit for each member, in the order of the members. A bit is never in both sets. */
     private long granted;
     private long denied;
 
-    private Votes(List<Member> members, int needed, long twice) {
+    private Votes(List<Member> members, int needed, long doubleVoter) {
         if (members.size() > MAX_MEMBERS) {
             throw new IllegalArgumentException(members.size() + " members");
         }
         this.members = members;
         this.needed = needed;
-        this.twice = twice;
+        this.doubleVoter = doubleVoter;
     }
 
     /** The outcome of the votes so far. */
@@ -83,7 +83,7 @@ public final class Votes {
      * predicate.
      */
     public Votes narrowed(Predicate<Member> grants) {
-        Votes votes = new Votes(members, needed, twice);
+        Votes votes = new Votes(members, needed, doubleVoter);
         votes.granted = granted;
         votes.denied = denied;
         votes.narrow(grants);
@@ -116,16 +116,16 @@ public final class Votes {
 
     /** The outcome of the votes so far. */
     public Outcome outcome() {
-        if (granted() + seconds(granted) >= needed) {
+        if (granted() + secondVotes(granted) >= needed) {
             return Outcome.WON;
         }
         long possible = (1L << members.size()) - 1 & ~denied;
-        return Long.bitCount(possible) + seconds(possible) >= needed ? Outcome.PENDING : Outcome.LOST;
+        return Long.bitCount(possible) + secondVotes(possible) >= needed ? Outcome.PENDING : Outcome.LOST;
     }
 
     /** How many second votes these members have. */
-    private int seconds(long voters) {
-        return Long.bitCount(voters & twice);
+    private int secondVotes(long voters) {
+        return Long.bitCount(voters & doubleVoter);
     }
 
     /** Whether as many members as needed have granted. */

@@ -56,7 +56,7 @@ public final class HybridClock {
     }
 
     /** Trusts this evidence instead of the wall clock from now on. */
-    public void heed(Evidence from) {
+    public void useEvidence(Evidence from) {
         evidence = from;
     }
 

@@ -43,7 +43,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
     public KeyRange after(String keyOrFolder) {
         Bytes last = utf8(keyOrFolder);
         Bytes folder = folder(last);
-        return from(folder != null && folder.equals(last) ? behindAll(last) : behind(last));
+        return from(folder != null && folder.equals(last) ? afterPrefix(last) : justAfter(last));
     }
 
     /** The key or folder that directly precedes a position; the inverse of {@link #after}. */
@@ -81,7 +81,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
 
     /** The first position after this range. */
     public Bytes end() {
-        return behindAll(prefix);
+        return afterPrefix(prefix);
     }
 
     /** Whether no key can lie in this range. */
@@ -110,16 +110,16 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
     }
 
     /** The first position after a key. */
-    public static Bytes behind(Key key) {
-        return behind(bytes(key));
+    public static Bytes justAfter(Key key) {
+        return justAfter(bytes(key));
     }
 
-    private static Bytes behind(Bytes key) {
+    private static Bytes justAfter(Bytes key) {
         return Bytes.wrap(Arrays.copyOf(key.array(), key.length() + 1));
     }
 
     /** The first position after all keys with a prefix. */
-    public static Bytes behindAll(Bytes prefix) {
+    public static Bytes afterPrefix(Bytes prefix) {
         if (prefix.length() == 0) {
             return Bytes.wrap(new byte[]{NEVER});
         }

@@ -43,9 +43,9 @@ public record SlotState(ConfigurationTransition transition, ReplicaState replica
     }
 
     /** Whether the replica is sealed in the epoch from which a transition transfers its rows. */
-    public boolean isSealedFor(ConfigurationTransition taking) {
-        return replica == ReplicaState.SEALED && taking.previous() != null
-                && replicaEpoch == taking.previous().epoch();
+    public boolean isSealedFor(ConfigurationTransition next) {
+        return replica == ReplicaState.SEALED && next.previous() != null
+                && replicaEpoch == next.previous().epoch();
     }
 
     /** The state after promising a reconfiguration ballot. */
@@ -77,9 +77,9 @@ public record SlotState(ConfigurationTransition transition, ReplicaState replica
      * every epoch in between was active.
      */
     public SlotState learning(ConfigurationTransition newer) {
-        boolean hands = replica != ReplicaState.INACTIVE && newer.previous() != null
+        boolean handsOver = replica != ReplicaState.INACTIVE && newer.previous() != null
                 && newer.previous().epoch() == replicaEpoch;
-        return new SlotState(newer, hands ? ReplicaState.SEALED : ReplicaState.INACTIVE, replicaEpoch, null, null);
+        return new SlotState(newer, handsOver ? ReplicaState.SEALED : ReplicaState.INACTIVE, replicaEpoch, null, null);
     }
 
     /** The state after the rows of the current epoch are complete (protocol.md T7). */

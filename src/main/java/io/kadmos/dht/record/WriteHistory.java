@@ -94,7 +94,7 @@ public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> ne
     }
 
     /** The entry that the next write will evict; null while the history is not full. */
-    public @Nullable AppliedOp leaving() {
+    public @Nullable AppliedOp nextToEvict() {
         return newest.size() < REMEMBERED ? null : newest.getLast();
     }
 

@@ -171,12 +171,12 @@ public final class Rpc implements Caller, HandlerRegistry {
             case Request _ when !reached -> server.refuse(from, envelope.requestId());
             case Request request -> server.received(from, envelope, request);
             case Response response -> client.received(from, envelope.requestId(),
-                    reached && counts(from, response) ? response : new Response.Busy(), small);
+                    reached && mayRespond(from, response) ? response : new Response.Busy(), small);
         }
     }
 
     /** A process that lost an identity conflict may respond only to a handshake (protocol.md B8). */
-    private boolean counts(Contact from, Response response) {
+    private boolean mayRespond(Contact from, Response response) {
         return !hasLost.test(from) || response instanceof Response.Welcome || response instanceof Response.Disagrees;
     }
 

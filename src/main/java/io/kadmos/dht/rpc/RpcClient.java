@@ -236,10 +236,10 @@ final class RpcClient {
         }
         if (!waiting.isEmpty()) {
             waiting.release(this::sendWaiting, call -> end(call, TOO_MANY));
-            alarm.ringBy(nowNanos + POLL_NANOS, nowNanos);
+            alarm.scheduleBy(nowNanos + POLL_NANOS, nowNanos);
         }
         if (!byDueTime.isEmpty()) {
-            alarm.ringBy(byDueTime.first().dueNanos(), nowNanos);
+            alarm.scheduleBy(byDueTime.first().dueNanos(), nowNanos);
         }
     }
 
@@ -261,7 +261,7 @@ final class RpcClient {
         byte[] message = encode(call);
         if (waiting.holdBack(call, message.length)) {
             call.waitForDeadline();
-            alarm.ringBy(nowNanos + POLL_NANOS, nowNanos);
+            alarm.scheduleBy(nowNanos + POLL_NANOS, nowNanos);
         } else {
             transmit(call, message, nowNanos);
         }
@@ -283,7 +283,7 @@ final class RpcClient {
 
     private void recheck(OpenCall call) {
         byDueTime.add(call);
-        alarm.ringBy(call.dueNanos(), nowNanos());
+        alarm.scheduleBy(call.dueNanos(), nowNanos());
     }
 
     private Duration elapsed(OpenCall call) {

@@ -62,7 +62,7 @@ public final class ClosedTimestamps {
      * Inherits another node's closed timestamp, limited to this node's clock. A write that starts after {@code durable}
      * has run cannot become durable before the timestamp, because the disk writes in order.
      */
-    public void takeOver(ClosedTimestamp inherited, Runnable durable) {
+    public void inherit(ClosedTimestamp inherited, Runnable durable) {
         if (inherited.kept() > clock.latest()) {
             noteBroken(inherited.kept());
         }

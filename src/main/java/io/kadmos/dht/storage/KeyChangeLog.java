@@ -132,7 +132,7 @@ public final class KeyChangeLog {
     }
 
     /** The changes of some keys after a point, oldest first; empty if the log does not reach back to the point. */
-    public Optional<Page> behind(ChangePoint point, KeyPrefixes watched) {
+    public Optional<Page> changesAfter(ChangePoint point, KeyPrefixes watched) {
         if (point.log() != id || point.number() < forgotten || point.number() > newest) {
             return Optional.empty();
         }

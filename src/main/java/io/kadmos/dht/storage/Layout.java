@@ -30,13 +30,13 @@ final class Layout {
     private Layout() {}
 
     /** The key of a node metadata entry. */
-    static byte[] fact(String name) {
+    static byte[] metadataKey(String name) {
         byte[] text = name.getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(1 + text.length).put(METADATA).put(text).array();
     }
 
     /** The name of a node metadata entry. */
-    static String nameOfFact(byte[] factKey) {
+    static String nameOfMetadata(byte[] factKey) {
         return new String(factKey, 1, factKey.length - 1, StandardCharsets.US_ASCII);
     }
 
@@ -113,7 +113,7 @@ final class Layout {
 
     /** The key of the marker that names the last start that maintained the index. */
     static byte[] indexMark() {
-        return fact("index-kept");
+        return metadataKey("index-kept");
     }
 
     /**
@@ -183,7 +183,7 @@ final class Layout {
     }
 
     /** The key of another disk's write watermark. */
-    static byte[] mark(Member member) {
+    static byte[] watermark(Member member) {
         ByteBuffer buffer = ByteBuffer.allocate(1 + Id.BYTES + 2 * Long.BYTES).put(WATERMARKS);
         member.node().writeTo(buffer);
         return buffer.put(MetadataFormat.disk(member.disk())).array();

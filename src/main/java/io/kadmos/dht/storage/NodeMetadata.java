@@ -38,19 +38,19 @@ public final class NodeMetadata {
     /** The most peers whose addresses are remembered. */
     public static final int MAX_PEERS = 64;
 
-    private static final byte[] INCARNATION = Layout.fact("incarnation");
+    private static final byte[] INCARNATION = Layout.metadataKey("incarnation");
     /** The name on the disk must stay the one that version 0.1.0 wrote. */
-    private static final byte[] COORDINATOR = Layout.fact("former");
-    private static final byte[] BOOTSTRAP_RECORD = Layout.fact("formation");
-    private static final byte[] CONFIRMED = Layout.fact("formation-confirmed");
-    private static final byte[] CEILING = Layout.fact("promise-ceiling");
-    private static final byte[] BROKEN_CLOSED_TIMESTAMP = Layout.fact("broken-cutoff");
-    private static final byte[] UNCONFIRMED = Layout.fact("unconfirmed-changes");
-    private static final byte[] PEERS = Layout.fact("peers");
-    private static final byte[] KEPT = Layout.fact("kept-slots");
-    private static final byte[] RESTORED = Layout.fact("restored");
-    private static final byte[] BOOTSTRAP_FEATURES = Layout.fact("formation-features");
-    private static final byte[] PERMANENT_FEATURES = Layout.fact("permanent-features");
+    private static final byte[] COORDINATOR = Layout.metadataKey("former");
+    private static final byte[] BOOTSTRAP_RECORD = Layout.metadataKey("formation");
+    private static final byte[] CONFIRMED = Layout.metadataKey("formation-confirmed");
+    private static final byte[] CEILING = Layout.metadataKey("promise-ceiling");
+    private static final byte[] BROKEN_CLOSED_TIMESTAMP = Layout.metadataKey("broken-cutoff");
+    private static final byte[] UNCONFIRMED = Layout.metadataKey("unconfirmed-changes");
+    private static final byte[] PEERS = Layout.metadataKey("peers");
+    private static final byte[] KEPT = Layout.metadataKey("kept-slots");
+    private static final byte[] RESTORED = Layout.metadataKey("restored");
+    private static final byte[] BOOTSTRAP_FEATURES = Layout.metadataKey("formation-features");
+    private static final byte[] PERMANENT_FEATURES = Layout.metadataKey("permanent-features");
     /** More than the number of entries, so that one scan reads them all. */
     private static final int SCAN_LIMIT = 64;
 
@@ -76,7 +76,7 @@ public final class NodeMetadata {
     public void load(Consumer<Optional<StorageException>> loaded) {
         byte[][] range = Layout.metadata();
         disk.scan(range[0], range[1], Bounds.of(SCAN_LIMIT), scanned -> {
-            Optional<StorageException> problem = take(scanned);
+            Optional<StorageException> problem = readEntries(scanned);
             if (problem.isPresent()) {
                 loaded.accept(problem);
                 return;
@@ -86,8 +86,8 @@ public final class NodeMetadata {
             if (unconfirmed == null) {
                 unconfirmed = disk.durableEdits();
             }
-            disk.write(List.of(fact(INCARNATION, MetadataFormat.number(incarnation)),
-                    fact(UNCONFIRMED, MetadataFormat.number(unconfirmed))), () -> loaded.accept(Optional.empty()));
+            disk.write(List.of(metadataEdit(INCARNATION, MetadataFormat.number(incarnation)),
+                    metadataEdit(UNCONFIRMED, MetadataFormat.number(unconfirmed))), () -> loaded.accept(Optional.empty()));
         });
     }
 
@@ -115,12 +115,12 @@ public final class NodeMetadata {
     /** Stores the bootstrap record permanently. The same batch turns on its permanent features (protocol.md U2). */
     public void rememberBootstrapRecord(BootstrapRecord bootstrapped, Runnable durable) {
         bootstrapRecord = bootstrapped;
-        Edit record = fact(BOOTSTRAP_RECORD, MetadataFormat.bootstrapRecord(bootstrapped));
+        Edit record = metadataEdit(BOOTSTRAP_RECORD, MetadataFormat.bootstrapRecord(bootstrapped));
         if (bootstrapped.features().isEmpty()) {
             disk.write(List.of(record), durable);
         } else {
             turnOn(bootstrapped.features().permanent(),
-                    List.of(record, fact(BOOTSTRAP_FEATURES, MetadataFormat.features(bootstrapped.features()))),
+                    List.of(record, metadataEdit(BOOTSTRAP_FEATURES, MetadataFormat.features(bootstrapped.features()))),
                     durable);
         }
     }
@@ -138,7 +138,7 @@ public final class NodeMetadata {
     private void turnOn(FeatureSet permanent, List<Edit> others, Runnable durable) {
         raiseFormatFor(permanent);
         List<Edit> batch = new ArrayList<>(others);
-        batch.add(fact(PERMANENT_FEATURES, MetadataFormat.features(permanent)));
+        batch.add(metadataEdit(PERMANENT_FEATURES, MetadataFormat.features(permanent)));
         disk.write(batch, () -> {
             permanentFeatures = permanent;
             durable.run();
@@ -242,22 +242,22 @@ public final class NodeMetadata {
     }
 
     private void remember(byte[] fact, byte[] value, Runnable durable) {
-        disk.write(List.of(fact(fact, value)), durable);
+        disk.write(List.of(metadataEdit(fact, value)), durable);
     }
 
-    private static Edit fact(byte[] name, byte[] value) {
+    private static Edit metadataEdit(byte[] name, byte[] value) {
         return new Edit(name, Checksum.append(value));
     }
 
-    private Optional<StorageException> take(Scanned scanned) {
+    private Optional<StorageException> readEntries(Scanned scanned) {
         return switch (scanned) {
             case Scanned.Unreadable(var reason) -> Optional.of(StorageException.corrupt("facts: " + reason));
             case Scanned.Entries(var entries, _) ->
-                entries.stream().map(this::take).flatMap(Optional::stream).findFirst();
+                entries.stream().map(this::readEntries).flatMap(Optional::stream).findFirst();
         };
     }
 
-    private Optional<StorageException> take(Entry entry) {
+    private Optional<StorageException> readEntries(Entry entry) {
         return problem(entry).filter(_ -> !isHint(entry.key()));
     }
 
@@ -267,13 +267,13 @@ public final class NodeMetadata {
     }
 
     private Optional<StorageException> problem(Entry entry) {
-        String name = Layout.nameOfFact(entry.key());
+        String name = Layout.nameOfMetadata(entry.key());
         Optional<ByteBuffer> intact = Checksum.verify(entry.value());
         if (intact.isEmpty()) {
             return Optional.of(StorageException.corrupt(name + ": its checksum is wrong"));
         }
         try {
-            take(entry.key(), intact.get());
+            readEntries(entry.key(), intact.get());
             return Optional.empty();
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             return Optional.of(StorageException.corrupt(
@@ -281,7 +281,7 @@ public final class NodeMetadata {
         }
     }
 
-    private void take(byte[] fact, ByteBuffer value) {
+    private void readEntries(byte[] fact, ByteBuffer value) {
         if (Arrays.equals(fact, INCARNATION)) {
             incarnation = value.getLong();
         } else if (Arrays.equals(fact, COORDINATOR)) {

@@ -55,7 +55,7 @@ public final class PeerWriteWatermarks {
         disk.scan(range[0], range[1], Bounds.of(MAX_WATERMARKS), scanned -> loaded.accept(switch (scanned) {
             case Scanned.Unreadable(var reason) ->
                 Optional.of(StorageException.corrupt("write watermarks: " + reason));
-            case Scanned.Entries(var entries, _) -> entries.stream().allMatch(this::take)
+            case Scanned.Entries(var entries, _) -> entries.stream().allMatch(this::loadEntry)
                     ? Optional.empty()
                     : Optional.of(StorageException.corrupt("write watermarks: a checksum is wrong"));
         }));
@@ -95,7 +95,7 @@ public final class PeerWriteWatermarks {
         for (Member member : lost) {
             watermarks.remove(member);
             watermarks.put(member, FORCE_REMOVED);
-            batch.add(new Edit(Layout.mark(member), Checksum.append(MetadataFormat.number(FORCE_REMOVED))));
+            batch.add(new Edit(Layout.watermark(member), Checksum.append(MetadataFormat.number(FORCE_REMOVED))));
         }
         writtenEdits += batch.size();
         disk.write(batch, durable);
@@ -117,7 +117,7 @@ public final class PeerWriteWatermarks {
         List<Edit> batch = new ArrayList<>(unwritten.size());
         for (Member member : unwritten) {
             Long edits = watermarks.get(member);
-            batch.add(new Edit(Layout.mark(member),
+            batch.add(new Edit(Layout.watermark(member),
                     edits == null ? null : Checksum.append(MetadataFormat.number(edits))));
         }
         unwritten.clear();
@@ -126,7 +126,7 @@ public final class PeerWriteWatermarks {
     }
 
     /** Returns whether the watermark is intact. */
-    private boolean take(Entry entry) {
+    private boolean loadEntry(Entry entry) {
         Optional<ByteBuffer> intact = Checksum.verify(entry.value());
         intact.ifPresent(edits -> watermarks.put(Layout.memberOf(entry.key()), edits.getLong()));
         return intact.isPresent();

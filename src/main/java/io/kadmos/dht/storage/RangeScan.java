@@ -79,20 +79,20 @@ final class RangeScan {
                     Bounds.of(count), scanned -> {
                         switch (scanned) {
                             case Scanned.Unreadable _ -> listed.accept(Optional.empty());
-                            case Scanned.Entries(var entries, var more) -> take(point, entries, more);
+                            case Scanned.Entries(var entries, var more) -> examineEntries(point, entries, more);
                         }
                     });
         }
     }
 
     /** The next read depends on the useful part of this one: it is long among tombstones, and short among folders. */
-    private void take(Bytes from, List<Entry> entries, boolean more) {
+    private void examineEntries(Bytes from, List<Entry> entries, boolean more) {
         Bytes next = from;
         int examinedBefore = examined;
         for (Entry entry : entries) {
             if (Arrays.compareUnsigned(entry.key(), 1, entry.key().length, next.array(), 0, next.length()) >= 0) {
                 examined++;
-                next = take(Layout.keyOfIndexed(entry.key()), entry.value());
+                next = examineEntries(Layout.keyOfIndexed(entry.key()), entry.value());
                 if (values == choice.limit() || found.size() == MAX_ROWS || bytes >= MAX_BYTES) {
                     describe(next);
                     return;
@@ -105,10 +105,10 @@ final class RangeScan {
     }
 
     /** Adds an entry, and returns the point from which the scan continues. */
-    private Bytes take(Key key, byte[] entry) {
+    private Bytes examineEntries(Key key, byte[] entry) {
         Optional<Slot> slot = choice.slots().apply(key);
         if (slot.isEmpty()) {
-            return KeyRange.behind(key);
+            return KeyRange.justAfter(key);
         }
         Summary summary = KeyIndex.summary(entry).orElse(null);
         boolean mayHaveValue = summary == null || summary.hasValue();
@@ -116,7 +116,7 @@ final class RangeScan {
         found.add(new Found(slot.get(), key, summary, folder != null));
         values += mayHaveValue ? 1 : 0;
         bytes += key.length() + (summary == null ? RecordCodec.BALLOT_BYTES : RecordCodec.size(summary));
-        return folder == null ? KeyRange.behind(key) : KeyRange.behindAll(folder);
+        return folder == null ? KeyRange.justAfter(key) : KeyRange.afterPrefix(folder);
     }
 
     private void describe(@Nullable Bytes until) {

@@ -102,7 +102,7 @@ final class RowSummaries {
                 listed.add(entry);
             }
             if (found.get(i).endsFolder() && (entry == null || !entry.mayHaveValue())) {
-                return new KeyListing(listed, KeyRange.behind(found.get(i).key()));
+                return new KeyListing(listed, KeyRange.justAfter(found.get(i).key()));
             }
         }
         return new KeyListing(listed, until);

@@ -108,7 +108,7 @@ public final class Rows {
                 case Scanned.Unreadable(var reason) -> started.accept(Optional.of(
                         StorageException.corrupt("slot digests: " + reason)));
                 case Scanned.Entries(var entries, _) -> {
-                    boolean isIntact = entries.stream().allMatch(digests::take);
+                    boolean isIntact = entries.stream().allMatch(digests::loadEntry);
                     started.accept(isIntact
                             ? Optional.empty()
                             : Optional.of(new StorageException(
@@ -175,7 +175,7 @@ public final class Rows {
     }
 
     /** Stores a record that another replica has accepted. Gateways are notified only if it may be new to them. */
-    public void takeOver(Row row, StoredRecord record) {
+    public void storeTransferred(Row row, StoredRecord record) {
         write(row, record, changes.isRecent(record) ? record : null, () -> {});
     }
 

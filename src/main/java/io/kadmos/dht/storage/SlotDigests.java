@@ -85,7 +85,7 @@ final class SlotDigests {
     }
 
     /** Loads an entry from the disk. Returns whether it is a well-formed digest. */
-    boolean take(Entry entry) {
+    boolean loadEntry(Entry entry) {
         ByteBuffer value = ByteBuffer.wrap(entry.value());
         if (value.remaining() != ENTRY_BYTES) {
             return false;

@@ -16,7 +16,7 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 /** Determines before a node starts whether it shares its slots with other nodes. Writes nothing. Event loop only. */
 public final class StoredMembers {
 
-    private static final byte[] BOOTSTRAP_RECORD = Layout.fact("formation");
+    private static final byte[] BOOTSTRAP_RECORD = Layout.metadataKey("formation");
 
     private StoredMembers() {}
 

@@ -28,7 +28,7 @@ public final class WatchedDisk implements Disk {
     private final EventLoop loop;
     /** Oldest first. A completed operation is removed once it is the oldest. */
     private final Deque<Unfinished> unfinished = new ArrayDeque<>();
-    private final long wornAfterSeconds;
+    private final long readErrorToleranceSeconds;
     private final UnreadableRanges unreadable;
     private long seconds;
     private Health health = Health.HEALTHY;
@@ -62,7 +62,7 @@ public final class WatchedDisk implements Disk {
     public WatchedDisk(Disk disk, EventLoop loop, Duration readErrorTolerance) {
         this.disk = disk;
         this.loop = loop;
-        this.wornAfterSeconds = readErrorTolerance.toSeconds();
+        this.readErrorToleranceSeconds = readErrorTolerance.toSeconds();
         this.unreadable = new UnreadableRanges(disk);
     }
 
@@ -70,7 +70,7 @@ public final class WatchedDisk implements Disk {
     public void watch(Consumer<Health> changed) {
         loop.schedule(SECOND, () -> {
             seconds++;
-            if (seconds % Math.max(1, wornAfterSeconds / CHECKS) == 0) {
+            if (seconds % Math.max(1, readErrorToleranceSeconds / CHECKS) == 0) {
                 unreadable.readAgain();
             }
             Health now = judge();
@@ -182,7 +182,7 @@ public final class WatchedDisk implements Disk {
         if (isOverdue()) {
             return Health.HANGING;
         }
-        return unreadable.hasOneSince(seconds - wornAfterSeconds) ? Health.PERSISTENT_READ_ERRORS : Health.HEALTHY;
+        return unreadable.hasOneSince(seconds - readErrorToleranceSeconds) ? Health.PERSISTENT_READ_ERRORS : Health.HEALTHY;
     }
 
     private boolean isOverdue() {

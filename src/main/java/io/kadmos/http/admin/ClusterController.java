@@ -24,14 +24,14 @@ import io.kadmos.service.limits.GatewaySettings;
 @RestController
 final class ClusterController {
 
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final RecentStatus status;
     private final Admission admission;
     private final KeyNames keys;
 
-    ClusterController(ClusterService operations, RecentStatus status, Admission admission,
+    ClusterController(ClusterService cluster, RecentStatus status, Admission admission,
             GatewaySettings settings) {
-        this.operations = operations;
+        this.cluster = cluster;
         this.status = status;
         this.admission = admission;
         this.keys = new KeyNames(settings.maxKeyBytes());
@@ -51,7 +51,7 @@ final class ClusterController {
     @Parameters("node")
     RoutingTableView routingTable(HttpServletRequest request) {
         Optional<Id> other = new Query(request.getQueryString()).id("node");
-        return RoutingTableView.of(other.map(operations::routingTable).orElseGet(operations::routingTable));
+        return RoutingTableView.of(other.map(cluster::routingTable).orElseGet(cluster::routingTable));
     }
 
     @GetMapping("/cluster/placement")
@@ -61,7 +61,7 @@ final class ClusterController {
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
         admission.enter();
         try {
-            return PlacementView.of(key, operations.placement(key));
+            return PlacementView.of(key, cluster.placement(key));
         } finally {
             admission.leave();
         }
@@ -73,7 +73,7 @@ final class ClusterController {
         String name = new Query(request.getQueryString()).once("node").orElseGet(() -> status.get().self().name());
         admission.enter();
         try {
-            return operations.checkStop(name, _ -> false);
+            return cluster.checkStop(name, _ -> false);
         } finally {
             admission.leave();
         }
@@ -83,7 +83,7 @@ final class ClusterController {
     @Parameters("node")
     DrainView drainStatus(HttpServletRequest request) {
         requireAddressed(request);
-        return DrainView.of(operations.drainStatus());
+        return DrainView.of(cluster.drainStatus());
     }
 
     @PostMapping("/cluster/drain")
@@ -91,13 +91,13 @@ final class ClusterController {
     @Parameters("node")
     DrainView drain(HttpServletRequest request) {
         requireAddressed(request);
-        return DrainView.of(operations.drain());
+        return DrainView.of(cluster.drain());
     }
 
     /** Behind a load balancer, a request may reach another node than the one that the operator means. */
     private void requireAddressed(HttpServletRequest request) {
         new Query(request.getQueryString()).once("node").ifPresent(name -> {
-            String self = operations.status().self().name();
+            String self = cluster.status().self().name();
             if (!name.equals(self)) {
                 throw new Problem(Kind.BAD_REQUEST, "this request reached " + self + "; it must be sent directly to"
                         + " the node that \"node\" names");

@@ -52,13 +52,13 @@ final class DamageController {
     /** The time limit of a request, excluding its last operation. Shorter than common proxy timeouts. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final JsonMapper json;
     private final BodyReader bodies;
     private final KeyNames paths;
 
-    DamageController(ClusterService operations, JsonMapper json, Admission admission, GatewaySettings settings) {
-        this.operations = operations;
+    DamageController(ClusterService cluster, JsonMapper json, Admission admission, GatewaySettings settings) {
+        this.cluster = cluster;
         this.json = json;
         this.bodies = new BodyReader(MAX_BODY_BYTES, admission);
         this.paths = new KeyNames(settings.maxKeyBytes());
@@ -76,7 +76,7 @@ final class DamageController {
     @GetMapping("/cluster/damaged")
     @Parameters("from")
     Damaged damaged(HttpServletRequest request) {
-        int slots = operations.status().slots().total();
+        int slots = cluster.status().slots().total();
         int first = new Query(request.getQueryString()).once("from").map(text -> slot(text, slots)).orElse(0);
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<String> keys = new ArrayList<>();
@@ -105,7 +105,7 @@ final class DamageController {
 
     /** Adds the keys of a slot that have corrupt copies. Returns whether all its keys were listed. */
     private boolean search(Slot slot, List<String> found) {
-        ListOutcome listed = operations.list(slot, null);
+        ListOutcome listed = cluster.list(slot, null);
         boolean hasGaps = false;
         while (listed instanceof KeyPage page) {
             hasGaps |= page.hasGaps();
@@ -113,7 +113,7 @@ final class DamageController {
             if (!page.more()) {
                 return !hasGaps;
             }
-            listed = operations.list(slot, page.last());
+            listed = cluster.list(slot, page.last());
         }
         return false;
     }
@@ -131,7 +131,7 @@ final class DamageController {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         BodyRules.refuseForms(request, "application/json");
         BodyRules.requireLength(request);
-        Optional<String> clusterId = operations.status().clusterId().map(Id::hex);
+        Optional<String> clusterId = cluster.status().clusterId().map(Id::hex);
         if (clusterId.isEmpty()) {
             throw Outcomes.notApplied(NotApplied.Reason.NOT_JOINED);
         }
@@ -154,7 +154,7 @@ final class DamageController {
     }
 
     private void giveUp(Key key, Decided decided) {
-        switch (operations.discardCorruptCopies(key)) {
+        switch (cluster.discardCorruptCopies(key)) {
             case Read(var value) -> {
                 (value.isPresent() ? decided.kept : decided.lost).add(key.text());
                 LOG.warn("operator discarded the corrupt copies of a key: key={} value={}", key.id(),

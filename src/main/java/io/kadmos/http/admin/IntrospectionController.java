@@ -19,11 +19,11 @@ import io.kadmos.service.limits.GatewaySettings;
 @RestController
 final class IntrospectionController {
 
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final KeyNames keys;
 
-    IntrospectionController(ClusterService operations, GatewaySettings settings) {
-        this.operations = operations;
+    IntrospectionController(ClusterService cluster, GatewaySettings settings) {
+        this.cluster = cluster;
         this.keys = new KeyNames(settings.maxKeyBytes());
     }
 
@@ -31,7 +31,7 @@ final class IntrospectionController {
     @Parameters({"key", "id"})
     LookupView lookup(HttpServletRequest request) {
         Id target = target(new Query(request.getQueryString()));
-        return LookupView.of(operations.lookup(target));
+        return LookupView.of(cluster.lookup(target));
     }
 
     @GetMapping("/cluster/explain")
@@ -39,7 +39,7 @@ final class IntrospectionController {
     ExplainView explain(HttpServletRequest request) {
         Key key = new Query(request.getQueryString()).once("key").map(keys::of)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
-        return ExplainView.of(key, operations.explain(key));
+        return ExplainView.of(key, cluster.explain(key));
     }
 
     private Id target(Query query) {

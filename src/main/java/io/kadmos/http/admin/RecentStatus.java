@@ -21,7 +21,7 @@ final class RecentStatus {
     private static final long AGE_NANOS = Duration.ofMillis(250).toNanos();
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final ReentrantLock turn = new ReentrantLock();
     private volatile @Nullable Known latest;
 
@@ -32,8 +32,8 @@ final class RecentStatus {
         }
     }
 
-    RecentStatus(ClusterService operations) {
-        this.operations = operations;
+    RecentStatus(ClusterService cluster) {
+        this.cluster = cluster;
     }
 
     /** The latest status; one of the callers asks the node for it, and the others wait. */
@@ -51,7 +51,7 @@ final class RecentStatus {
             }
             Known known = latest;
             if (known == null || !known.isRecent()) {
-                known = new Known(operations.status(), System.nanoTime());
+                known = new Known(cluster.status(), System.nanoTime());
                 latest = known;
             }
             return known.status();

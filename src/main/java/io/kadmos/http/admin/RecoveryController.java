@@ -40,12 +40,12 @@ final class RecoveryController {
 
     private static final int MAX_BODY_BYTES = 64 << 10;
 
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final JsonMapper json;
     private final BodyReader bodies;
 
-    RecoveryController(ClusterService operations, JsonMapper json, Admission admission) {
-        this.operations = operations;
+    RecoveryController(ClusterService cluster, JsonMapper json, Admission admission) {
+        this.cluster = cluster;
         this.json = json;
         this.bodies = new BodyReader(MAX_BODY_BYTES, admission);
     }
@@ -57,7 +57,7 @@ final class RecoveryController {
         auditPreview(request, confirmed);
         BodyRules.refuseForms(request, "application/json");
         LostDisks lost = lostDisks(request);
-        NodeStatus status = operations.status();
+        NodeStatus status = cluster.status();
         Intent intent = isConfirmed(confirmed, status) ? Intent.ACT : Intent.PREVIEW;
         return RecoveryView.of(run(lost.members(), intent), confirmed.isEmpty(), status);
     }
@@ -68,7 +68,7 @@ final class RecoveryController {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         auditPreview(request, confirmed);
         Id node = node(id);
-        NodeStatus status = operations.status();
+        NodeStatus status = cluster.status();
         Intent intent = isConfirmed(confirmed, status) ? Intent.FORCE_REMOVE : Intent.PREVIEW_FORCE_REMOVE;
         Set<Member> disks = run(Set.of(), Intent.PREVIEW_FORCE_REMOVE).missing().stream()
                 .filter(member -> member.node().equals(node)).collect(Collectors.toSet());
@@ -104,7 +104,7 @@ final class RecoveryController {
     }
 
     private RecoveryOutcome.Report run(Set<Member> lost, Intent intent) {
-        return switch (operations.recover(new RecoveryOrder(lost, intent))) {
+        return switch (cluster.recover(new RecoveryOrder(lost, intent))) {
             case RecoveryOutcome.Report report -> report;
             case RecoveryOutcome.Refused(var reason) -> throw new Problem(Kind.RECOVERY_REFUSED, reason);
         };

@@ -31,14 +31,14 @@ final class EventController {
     private static final Logger LOG = LoggerFactory.getLogger(EventController.class);
 
     private final EventFeed feed;
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final JsonMapper json;
     private final TokenAuthorization authorization;
 
-    EventController(EventFeed feed, ClusterService operations, JsonMapper json, TokenAuthorization authorization) {
+    EventController(EventFeed feed, ClusterService cluster, JsonMapper json, TokenAuthorization authorization) {
         this.authorization = authorization;
         this.feed = feed;
-        this.operations = operations;
+        this.cluster = cluster;
         this.json = json;
     }
 
@@ -54,7 +54,7 @@ final class EventController {
                         .withHeader("Retry-After", "10"));
         boolean isStarted = false;
         try {
-            NodeStatus status = operations.status();
+            NodeStatus status = cluster.status();
             EventMessage snapshot = EventMessage.snapshot(ClusterView.of(status), NodesView.of(status));
             EventStreamWriter.start(request, response,
                     new EventStream(json, feed, buffer, snapshot, authorization.principal(request)));

@@ -37,14 +37,14 @@ final class Messages {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LATER = Duration.ofSeconds(5);
 
-    private final ClusterService operations;
+    private final ClusterService cluster;
     private final KeyValueService service;
     private final JsonMapper json;
     /** Cached: a node never changes its cluster. */
     private volatile @Nullable ResumeToken ids;
 
-    Messages(ClusterService operations, KeyValueService service, JsonMapper json) {
-        this.operations = operations;
+    Messages(ClusterService cluster, KeyValueService service, JsonMapper json) {
+        this.cluster = cluster;
         this.service = service;
         this.json = json;
     }
@@ -67,7 +67,7 @@ final class Messages {
     ResumeToken ids() {
         ResumeToken known = ids;
         if (known == null) {
-            known = new ResumeToken(operations.status().clusterId()
+            known = new ResumeToken(cluster.status().clusterId()
                     .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED)));
             ids = known;
         }

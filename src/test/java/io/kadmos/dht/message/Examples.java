@@ -157,7 +157,7 @@ final class Examples {
                 new Response.KeysListed(List.of(WHERE),
                         List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(HEADER, BODY))),
                                 new KeyEntry(KEY, null)),
-                        KeyRange.behind(KEY)),
+                        KeyRange.justAfter(KEY)),
                 new Response.KeysChanged(new KeyChanges(new ChangePoint(1, 2), true, 0x1111111111111111L,
                         List.of(WHERE), List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(HEADER, BODY)))))),
                 new Response.Preempted(BALLOT),

@@ -114,12 +114,12 @@ public final class RandomMessages {
 
     /** Includes adjacent requests with the same members. */
     private List<Request.RowsRequest> subrequests() {
-        SlotTransition taking = slotTransition();
+        SlotTransition transfer = slotTransition();
         return List.of(new Request.ListRows(where(), maybe(this::key)),
                 new Request.ListStateTransfer(slotTransition(), maybe(this::key)),
-                new Request.ListStateTransfer(taking, maybe(this::key)),
-                new Request.ListStateTransfer(new SlotTransition(slot(), taking.transition()), maybe(this::key)),
-                new Request.ListRows(where(), null), new Request.ListStateTransfer(taking, null));
+                new Request.ListStateTransfer(transfer, maybe(this::key)),
+                new Request.ListStateTransfer(new SlotTransition(slot(), transfer.transition()), maybe(this::key)),
+                new Request.ListRows(where(), null), new Request.ListStateTransfer(transfer, null));
     }
 
     private List<Message> responses() {

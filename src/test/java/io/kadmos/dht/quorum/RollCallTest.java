@@ -28,7 +28,7 @@ class RollCallTest {
     private static final Member A = member("a");
     private static final Member B = member("b");
     private static final Member UNKNOWN = member("unknown");
-    private static final Request RPC_METHOD = new Request.ForceRemoveDisks(List.of());
+    private static final Request REQUEST = new Request.ForceRemoveDisks(List.of());
     private static final CallResult YES = new CallResult.Responded(new Response.DisksForceRemoved(), Duration.ZERO);
 
     private final FakeLoop loop = new FakeLoop();
@@ -39,7 +39,7 @@ class RollCallTest {
 
     @Test
     void reportsAllResponsesWhenTheLastHasCome() {
-        RollCall.ask(calls, List.of(A, B), RPC_METHOD, Duration.ofSeconds(1), heard::add);
+        RollCall.ask(calls, List.of(A, B), REQUEST, Duration.ofSeconds(1), heard::add);
         end(B, YES);
         assertThat(heard).isEmpty();
         end(A, new CallResult.Responded(new Response.Busy(), Duration.ZERO));
@@ -49,7 +49,7 @@ class RollCallTest {
 
     @Test
     void endsAtTheFirstSilence() {
-        RollCall.ask(calls, List.of(A, B), RPC_METHOD, Duration.ofSeconds(1), heard::add);
+        RollCall.ask(calls, List.of(A, B), REQUEST, Duration.ofSeconds(1), heard::add);
         end(B, new CallResult.TimedOut());
         assertThat(heard).containsExactly(new Heard.Silent(B));
         end(A, new CallResult.TimedOut());
@@ -58,7 +58,7 @@ class RollCallTest {
 
     @Test
     void aMemberWithoutAnAddressIsSilent() {
-        RollCall.ask(calls, List.of(A, UNKNOWN), RPC_METHOD, Duration.ofSeconds(1), heard::add);
+        RollCall.ask(calls, List.of(A, UNKNOWN), REQUEST, Duration.ofSeconds(1), heard::add);
         assertThat(heard).isEmpty();
         loop.run();
         assertThat(heard).containsExactly(new Heard.Silent(UNKNOWN));

@@ -41,9 +41,9 @@ class KeyRangesTest {
 
     @Test
     void aPointIsNamedByWhatLiesBeforeIt() {
-        assertThat(KeyRange.lastBefore(KeyRange.behind(Key.of("k")))).isEqualTo("k");
-        assertThat(KeyRange.lastBefore(KeyRange.behindAll(bytes("users/4/")))).isEqualTo("users/4/");
-        assertThat(KeyRange.lastBefore(KeyRange.behindAll(bytes("caf\u00e9")))).isEqualTo("caf\u00e9");
+        assertThat(KeyRange.lastBefore(KeyRange.justAfter(Key.of("k")))).isEqualTo("k");
+        assertThat(KeyRange.lastBefore(KeyRange.afterPrefix(bytes("users/4/")))).isEqualTo("users/4/");
+        assertThat(KeyRange.lastBefore(KeyRange.afterPrefix(bytes("caf\u00e9")))).isEqualTo("caf\u00e9");
     }
 
     @Test

@@ -49,7 +49,7 @@ class ClosedTimestampsTest {
 
     @Test
     void aStateTransferContinuesWhenTheInheritedClosedTimestampIsDurable() {
-        closedTimestamps.takeOver(new ClosedTimestamp(NOW, 0), () -> durable.add("cutoff"));
+        closedTimestamps.inherit(new ClosedTimestamp(NOW, 0), () -> durable.add("cutoff"));
         loop.run(Duration.ZERO);
         assertThat(durable).isEmpty();
         disk.sync();
@@ -60,7 +60,7 @@ class ClosedTimestampsTest {
 
     @Test
     void aClosedTimestampBeyondTheClockIsBrokenAndStopsNoWrite() {
-        closedTimestamps.takeOver(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
         assertThat(closedTimestamps.isTooLate(record(NOW))).isFalse();
         assertThat(closedTimestamps.handOver()).isEqualTo(new ClosedTimestamp(NOW, FAR_AHEAD));
         clock.resume(FAR_AHEAD + 1);
@@ -76,8 +76,8 @@ class ClosedTimestampsTest {
 
     @Test
     void aBrokenClosedTimestampIsInheritedAndOutlastsAStart() {
-        closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
-        closedTimestamps.takeOver(new ClosedTimestamp(0, NOW), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(0, NOW), () -> {});
         loop.run(FORGET_AFTER);
         closedTimestamps = start();
         assertThat(closedTimestamps.handOver().broken()).isEqualTo(FAR_AHEAD);
@@ -89,7 +89,7 @@ class ClosedTimestampsTest {
      */
     @Test
     void inTheLongRunOnlyPositionsNearABrokenClosedTimestampCountAsBroken() {
-        closedTimestamps.takeOver(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
         clock.resume(FAR_AHEAD);
         loop.run(FORGET_AFTER.minusMillis(1));
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
@@ -101,12 +101,12 @@ class ClosedTimestampsTest {
     @Test
     void aClosedTimestampThatBreaksIsNewsAndOneThatComesBackIsNot() {
         loop.run(FORGET_AFTER);
-        closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
         loop.run(FORGET_AFTER);
-        closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isFalse();
-        closedTimestamps.takeOver(new ClosedTimestamp(NOW + 1, 0), () -> {});
+        closedTimestamps.inherit(new ClosedTimestamp(NOW + 1, 0), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
         assertThat(closedTimestamps.handOver().broken()).isEqualTo(FAR_AHEAD);
     }

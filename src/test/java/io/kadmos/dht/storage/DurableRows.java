@@ -27,12 +27,12 @@ public final class DurableRows {
 
     /** The disk key of the bootstrap record. */
     public static byte[] nameOfBootstrapRecord() {
-        return Layout.fact("formation");
+        return Layout.metadataKey("formation");
     }
 
     /** The disk key under which a member stores the disk ID of the bootstrap coordinator that it follows. */
     public static byte[] nameOfCoordinator() {
-        return Layout.fact("former");
+        return Layout.metadataKey("former");
     }
 
     /** The disk key of a slot's state. */
@@ -47,7 +47,7 @@ public final class DurableRows {
 
     /** The disk key of another disk's write watermark. */
     public static byte[] nameOfMark(Member member) {
-        return Layout.mark(member);
+        return Layout.watermark(member);
     }
 
     /** Decodes the number in a write watermark or node metadata entry. */
@@ -62,7 +62,7 @@ public final class DurableRows {
 
     /** The disk key of the promise ceiling, which is stored as a number. */
     public static byte[] nameOfPromiseCeiling() {
-        return Layout.fact("promise-ceiling");
+        return Layout.metadataKey("promise-ceiling");
     }
 
     /** Decodes a slot state. */
@@ -85,6 +85,6 @@ public final class DurableRows {
 
     /** The disk key of the permanent features that are on. */
     public static byte[] nameOfPermanentFeatures() {
-        return Layout.fact("permanent-features");
+        return Layout.metadataKey("permanent-features");
     }
 }

@@ -37,12 +37,12 @@ class KeyChangeLogTest {
     void reportsTheLatestChangeOfEachKeyAfterAPoint() {
         open();
         store("a", "b", "a", "c");
-        Page first = log.behind(new ChangePoint(7, 0), ALL).orElseThrow();
+        Page first = log.changesAfter(new ChangePoint(7, 0), ALL).orElseThrow();
         assertThat(keys(first)).containsExactly("b", "a", "c");
         assertThat(first.isAll()).isTrue();
         store("b");
-        assertThat(keys(log.behind(first.upTo(), ALL).orElseThrow())).containsExactly("b");
-        assertThat(keys(log.behind(new ChangePoint(7, 0), new KeyPrefixes(List.of(bytes("a")))).orElseThrow()))
+        assertThat(keys(log.changesAfter(first.upTo(), ALL).orElseThrow())).containsExactly("b");
+        assertThat(keys(log.changesAfter(new ChangePoint(7, 0), new KeyPrefixes(List.of(bytes("a")))).orElseThrow()))
                 .containsExactly("a");
         assertThat(heard).containsExactly("a", "b", "a", "c", "b");
     }
@@ -53,7 +53,7 @@ class KeyChangeLogTest {
         long before = clock.latest();
         Runnable durable = log.storing(Key.of("a"), record(clock.latest()), () -> {});
         clock.tick(FakeLoop.NOW.plusSeconds(1));
-        assertThat(keys(log.behind(log.end(), ALL).orElseThrow())).isEmpty();
+        assertThat(keys(log.changesAfter(log.end(), ALL).orElseThrow())).isEmpty();
         assertThat(log.complete()).as("a write is under way since then").isEqualTo(before);
         durable.run();
         assertThat(heard).containsExactly("a");
@@ -75,11 +75,11 @@ class KeyChangeLogTest {
         open();
         int most = KeyChangeLog.MAX_BYTES / 350;
         IntStream.range(0, most + 10).forEach(i -> store("key-" + i));
-        assertThat(log.behind(new ChangePoint(7, 0), ALL)).isEmpty();
-        Optional<Page> reported = log.behind(new ChangePoint(7, most), ALL);
+        assertThat(log.changesAfter(new ChangePoint(7, 0), ALL)).isEmpty();
+        Optional<Page> reported = log.changesAfter(new ChangePoint(7, most), ALL);
         assertThat(keys(reported.orElseThrow())).hasSize(10);
-        assertThat(log.behind(new ChangePoint(6, most), ALL)).as("another log").isEmpty();
-        assertThat(log.behind(new ChangePoint(7, Long.MAX_VALUE), ALL)).as("a point that never was").isEmpty();
+        assertThat(log.changesAfter(new ChangePoint(6, most), ALL)).as("another log").isEmpty();
+        assertThat(log.changesAfter(new ChangePoint(7, Long.MAX_VALUE), ALL)).as("a point that never was").isEmpty();
     }
 
     @Test
@@ -103,7 +103,7 @@ class KeyChangeLogTest {
         open();
         store("a");
         IntStream.range(0, KeyChangeLog.MAX_BYTES / 350).forEach(i -> store("b"));
-        assertThat(keys(log.behind(new ChangePoint(7, 0), ALL).orElseThrow())).containsExactly("a", "b");
+        assertThat(keys(log.changesAfter(new ChangePoint(7, 0), ALL).orElseThrow())).containsExactly("a", "b");
     }
 
     @Test
@@ -119,18 +119,18 @@ class KeyChangeLogTest {
         begunBefore.run();
         begunMeanwhile.run();
         assertThat(log.complete()).as("nothing is under way").isEqualTo(clock.latest());
-        assertThat(keys(log.behind(begin, ALL).orElseThrow())).containsExactly("before", "meanwhile");
+        assertThat(keys(log.changesAfter(begin, ALL).orElseThrow())).containsExactly("before", "meanwhile");
         IntStream.range(0, KeyChangeLog.MAX_BYTES / 350).forEach(i -> store("key-" + i));
-        assertThat(log.behind(begin, ALL)).as("its bound is that of before").isEmpty();
+        assertThat(log.changesAfter(begin, ALL)).as("its bound is that of before").isEmpty();
     }
 
     @Test
     void reportsMuchInSeveralParts() {
         open();
         IntStream.range(0, 500).forEach(i -> store("key-" + i + "x".repeat(400)));
-        List<Page> parts = new ArrayList<>(List.of(log.behind(new ChangePoint(7, 0), ALL).orElseThrow()));
+        List<Page> parts = new ArrayList<>(List.of(log.changesAfter(new ChangePoint(7, 0), ALL).orElseThrow()));
         while (!parts.getLast().isAll()) {
-            parts.add(log.behind(parts.getLast().upTo(), ALL).orElseThrow());
+            parts.add(log.changesAfter(parts.getLast().upTo(), ALL).orElseThrow());
         }
         assertThat(parts).allMatch(part -> part.rows().size() < KeyChangeLog.MAX_RESPONSE_BYTES / 400);
         assertThat(parts.stream().flatMap(part -> keys(part).stream())).hasSize(500).doesNotHaveDuplicates();
@@ -154,7 +154,7 @@ class KeyChangeLogTest {
         StoredRecord old = record(before(KeyChangeLog.RECENT) - 1);
         rows.cover(old, () -> {
             rows.load(new Slot(1), Key.of("accepted"), row -> rows.store(row, old, () -> {}));
-            rows.load(new Slot(1), Key.of("taken over"), row -> rows.takeOver(row, old));
+            rows.load(new Slot(1), Key.of("taken over"), row -> rows.storeTransferred(row, old));
         });
         IntStream.range(0, 5).forEach(_ -> {
             disk.sync();
@@ -171,7 +171,7 @@ class KeyChangeLogTest {
         store("a");
         open();
         store("b");
-        assertThat(log.behind(end, ALL)).isEmpty();
+        assertThat(log.changesAfter(end, ALL)).isEmpty();
     }
 
     private long before(Duration span) {

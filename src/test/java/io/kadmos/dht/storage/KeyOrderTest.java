@@ -61,8 +61,8 @@ class KeyOrderTest {
         assertThat(listing.rows()).extracting(row -> summary(row).bytes())
                 .containsExactly(KeyIndex.SMALL_BYTES + 1, 5, 0, 0);
         assertThat(listing.rows()).extracting(KeyEntry::mayHaveValue).containsExactly(true, true, false, true);
-        assertThat(listing.until()).isEqualTo(KeyRange.behind(Key.of("d")));
-        assertThat(list(ALL.from(KeyRange.behind(Key.of("d"))), 3)).isEqualTo(new KeyListing(List.of(), null));
+        assertThat(listing.until()).isEqualTo(KeyRange.justAfter(Key.of("d")));
+        assertThat(list(ALL.from(KeyRange.justAfter(Key.of("d"))), 3)).isEqualTo(new KeyListing(List.of(), null));
     }
 
     @Test

@@ -83,7 +83,7 @@ class NodeMetadataTest {
     @Test
     void aCorruptHintIsForgotten() {
         load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
-        for (byte[] hint : List.of(Layout.fact("peers"), Layout.indexMark())) {
+        for (byte[] hint : List.of(Layout.metadataKey("peers"), Layout.indexMark())) {
             disk.write(List.of(new Edit(hint, new byte[20])), () -> {});
         }
         assertThat(load().bootstrapRecord()).contains(BOOTSTRAP_RECORD);

@@ -48,7 +48,7 @@ class SlotDigestsTest {
         assertThat(digests.tombstones(slot)).isEqualTo(1);
 
         SlotDigests restarted = new SlotDigests();
-        assertThat(restarted.take(new Entry(last.key(), Objects.requireNonNull(last.value())))).isTrue();
+        assertThat(restarted.loadEntry(new Entry(last.key(), Objects.requireNonNull(last.value())))).isTrue();
         assertSums(restarted, 2, 1);
         assertThat(restarted.of(slot)).isEqualTo(digests.of(slot))
                 .isEqualTo(SlotDigests.hash(ONE, record(2, "another").header())

@@ -228,7 +228,7 @@ enum Mutant {
             "register.large.ChunkCollector#changed"),
     /** A collector that is short of space ignores downloads. */
     DOWNLOADS_NOT_ASKED(Shape.DOWNLOAD_ON_FULL_DISKS, "register.large.DownloadsNotAskedMutant",
-            "register.large.ActiveDownloads#isUnused"),
+            "register.large.ActiveDownloads#checkUnused"),
     /** A collector ignores the downloads of a node that only it cannot reach. */
     SILENT_GATEWAY_IGNORED(Shape.DOWNLOAD_BEHIND_BROKEN_LINK, "register.large.SilentGatewayIgnoredMutant",
             "register.large.ActiveDownloads#reachesAny"),

@@ -109,7 +109,7 @@ public final class Bootstrap {
     }
 
     public void start() {
-        context.metadata().bootstrapRecord().ifPresentOrElse(this::isDurable, this::tryToForm);
+        context.metadata().bootstrapRecord().ifPresentOrElse(this::isDurable, this::tryToBootstrap);
         tick();
     }
 
@@ -227,7 +227,7 @@ public final class Bootstrap {
 
     private void tick() {
         if (plan.asksSeedsFirst()) {
-            tryToForm();
+            tryToBootstrap();
         }
         if (isCoordinator && !isAdopting) {
             others().stream().filter(peer -> !acknowledged.contains(peer.id())).forEach(this::address);
@@ -269,7 +269,7 @@ public final class Bootstrap {
                 case Response.Blank(DiskId disk, FeatureSet supported) -> {
                     disagreements.remove(to.id());
                     round.blank(to.id(), disk, supported);
-                    tryToForm();
+                    tryToBootstrap();
                 }
                 case Response.AlreadyBootstrapped(BootstrapRecord theirs) -> learn(to.id(), theirs);
                 case Response.Disagrees(_, String reason) -> {
@@ -301,7 +301,7 @@ public final class Bootstrap {
                 });
     }
 
-    private void tryToForm() {
+    private void tryToBootstrap() {
         if (isCoordinator && isBlank() && (!plan.asksSeedsFirst() || seedsKnowNoCluster.getAsBoolean())) {
             round.bootstrapRecord().ifPresent(bootstrapped -> adopt(bootstrapped, () -> {}));
         }

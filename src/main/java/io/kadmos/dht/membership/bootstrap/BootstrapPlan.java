@@ -55,12 +55,12 @@ public record BootstrapPlan(List<String> initialMembers, int replicationFactor, 
                     + bootstrapped.replicationFactor());
         }
         Set<Id> recorded = bootstrapped.members().stream().map(Member::node).collect(Collectors.toSet());
-        List<String> unauthenticated = initialMembers.stream()
+        List<String> unrecorded = initialMembers.stream()
                 .filter(name -> !recorded.contains(Id.ofNode(clusterName, name))).toList();
-        if (!initialMembers.isEmpty() && (!unauthenticated.isEmpty() || initialMembers.size() != recorded.size())) {
+        if (!initialMembers.isEmpty() && (!unrecorded.isEmpty() || initialMembers.size() != recorded.size())) {
             differences.add("cluster.initial-members=" + String.join(",", initialMembers) + " is ignored: this cluster"
                     + " was formed by " + recorded.size() + (recorded.size() == 1 ? " node, " : " nodes, ")
-                    + (unauthenticated.isEmpty() ? "more than these" : "not by " + String.join(",", unauthenticated)));
+                    + (unrecorded.isEmpty() ? "more than these" : "not by " + String.join(",", unrecorded)));
         }
         return differences;
     }

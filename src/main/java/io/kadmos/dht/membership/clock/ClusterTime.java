@@ -37,7 +37,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     private final AddressBook book;
     private final Supplier<Moment> clock;
     /** The wall clocks of the other nodes, whether correct or not. */
-    private final ClockOffsets walls = new ClockOffsets(ClockOffsets.MAX_ROUND_TRIP);
+    private final ClockOffsets wallClocks = new ClockOffsets(ClockOffsets.MAX_ROUND_TRIP);
     private final AgreedTime agreed;
     /** The latest rejected HLC timestamps, by sender. Only nodes in the address book are included. */
     private final Map<Id, Long> refused = new LinkedHashMap<>();
@@ -91,8 +91,8 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     /** Records another node's wall clock. */
     public void reported(Id node, long wallMillis, Duration roundTrip) {
         Moment now = check();
-        walls.measured(node, wallMillis, roundTrip, now.uptime());
-        skew = walls.skew(now);
+        wallClocks.measured(node, wallMillis, roundTrip, now.uptime());
+        skew = wallClocks.skew(now);
     }
 
     /** Records another node's response to a ping. */
@@ -111,7 +111,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
 
     /** Records that another node no longer responds. */
     public void silent(Id node) {
-        walls.forget(node);
+        wallClocks.forget(node);
         agreed.forget(node);
     }
 
@@ -217,7 +217,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     }
 
     private void forgetTimesOfDay() {
-        walls.clear();
+        wallClocks.clear();
         skew = Skew.NONE;
     }
 }

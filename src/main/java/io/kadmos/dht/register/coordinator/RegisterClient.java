@@ -174,7 +174,7 @@ public final class RegisterClient {
             return;
         }
         Deadline deadline = Deadline.of(call, gateway.loop());
-        if (JointUpdate.suits(mutation)) {
+        if (JointUpdate.isBatchable(mutation)) {
             writeJointly(key, new JointUpdate.Part(mutation, gateway.version(), done), deadline);
         } else {
             Write write = new Write(mutation, gateway.version(), end);
@@ -330,7 +330,7 @@ public final class RegisterClient {
     private void askOneByOne(Key key, Deadline deadline, Consumer<ReadOutcome> done) {
         Slot slot = gateway.table().slotOf(key);
         gateway.table().configuration(slot).ifPresentOrElse(
-                known -> askOneByOne(gateway.members().quickestFirst(known).iterator(),
+                known -> askOneByOne(gateway.members().fastestFirst(known).iterator(),
                         new Query(new SlotEpoch(slot, known.epoch()), key, Bodies.ALWAYS), deadline, done),
                 () -> done.accept(new NotApplied(Reason.NO_CONFIGURATION)));
     }

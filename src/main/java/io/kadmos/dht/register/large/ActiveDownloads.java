@@ -39,7 +39,7 @@ public final class ActiveDownloads {
     /** The number of downloads by the key of their upload record. Never iterated. */
     private final Map<Key, Integer> local = new HashMap<>();
     private final SequencedMap<Key, Consumer<Boolean>> waiting = new LinkedHashMap<>();
-    private Consumer<UploadId> announced = _ -> {};
+    private Consumer<UploadId> announcementListener = _ -> {};
     private boolean isAsking;
 
     /** {@code peers} supplies all other nodes that may be serving a download. */
@@ -55,7 +55,7 @@ public final class ActiveDownloads {
 
     /** Sets the listener for the uploads that other nodes announce. */
     void onAnnouncement(Consumer<UploadId> listener) {
-        announced = listener;
+        announcementListener = listener;
     }
 
     void began(UploadId upload) {
@@ -68,11 +68,11 @@ public final class ActiveDownloads {
 
     /** Makes the other nodes examine an upload. A node that misses this finds the upload in its next scan. */
     void announce(UploadId upload) {
-        isUnused(upload, _ -> {});
+        checkUnused(upload, _ -> {});
     }
 
     /** Reports true if every live node has confirmed that it is not downloading an upload. */
-    void isUnused(UploadId upload, Consumer<Boolean> done) {
+    void checkUnused(UploadId upload, Consumer<Boolean> done) {
         waiting.merge(upload.recordKey(), done, Consumer::andThen);
         askSoon();
     }
@@ -89,7 +89,7 @@ public final class ActiveDownloads {
         waiting.entrySet().stream().limit(Request.MAX_BATCH).forEach(each -> batch.put(each.getKey(), each.getValue()));
         batch.keySet().forEach(waiting::remove);
         CheckUploads request = new CheckUploads(List.copyOf(batch.keySet()), peers.get().stream()
-                .filter(peer -> !gateway.members().isTrusted(peer)).map(Member::node).limit(Request.MAX_BATCH)
+                .filter(peer -> !gateway.members().isLikelyToRespond(peer)).map(Member::node).limit(Request.MAX_BATCH)
                 .toList());
         Set<Key> used = new HashSet<>();
         Parallel.forEach(livePeers(), Request.MAX_BATCH,
@@ -106,7 +106,7 @@ public final class ActiveDownloads {
     }
 
     private Response check(CheckUploads request) {
-        request.records().stream().flatMap(key -> UploadId.of(key).stream()).forEach(announced);
+        request.records().stream().flatMap(key -> UploadId.of(key).stream()).forEach(announcementListener);
         return new Response.Downloading(reachesAny(request.silent())
                 ? request.records()
                 : request.records().stream().filter(local::containsKey).toList());
@@ -118,6 +118,6 @@ public final class ActiveDownloads {
     }
 
     private List<Member> livePeers() {
-        return peers.get().stream().filter(gateway.members()::isTrusted).toList();
+        return peers.get().stream().filter(gateway.members()::isLikelyToRespond).toList();
     }
 }

@@ -143,8 +143,8 @@ final class UploadVisit {
             return;
         }
         // A gateway that has just read the manifest needs a moment to register its download.
-        whenDue(settings.turn().dividedBy(2), () -> context.downloads.isUnused(upload, isUnused -> {
-            if (isUnused) {
+        whenDue(settings.turn().dividedBy(2), () -> context.downloads.checkUnused(upload, checkUnused -> {
+            if (checkUnused) {
                 delete.run();
             } else {
                 done.accept(again(settings.turn()));
@@ -285,7 +285,7 @@ final class UploadVisit {
     /** The turns of the members of a key's slot that come before this node. */
     private Duration delay(Key key) {
         return settings.turn().multipliedBy(members(key).stream().takeWhile(member -> !member.equals(replica.self()))
-                .filter(registers.gateway().members()::isTrusted).count());
+                .filter(registers.gateway().members()::isLikelyToRespond).count());
     }
 
     private boolean isMember(Key key) {
@@ -295,7 +295,7 @@ final class UploadVisit {
     /** Without a quorum, an operation would block other visits until it times out. */
     private boolean hasQuorum(Key key) {
         PreferredMembers members = registers.gateway().members();
-        return configuration(key).map(each -> Votes.cast(each, members::isTrusted).isWon()).orElse(false);
+        return configuration(key).map(each -> Votes.cast(each, members::isLikelyToRespond).isWon()).orElse(false);
     }
 
     private List<Member> members(Key key) {

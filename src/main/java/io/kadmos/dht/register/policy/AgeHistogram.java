@@ -39,7 +39,7 @@ final class AgeHistogram {
     }
 
     /** Whether a value is among the selected bytes. Call it once per value. */
-    boolean take(long millis, long bytes) {
+    boolean select(long millis, long bytes) {
         if (millis >> shift == boundary && excessAtBoundary > 0) {
             excessAtBoundary -= bytes;
             return true;

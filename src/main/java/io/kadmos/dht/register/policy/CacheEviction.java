@@ -108,7 +108,7 @@ final class CacheEviction {
         private void evictOldest(KeyListing page, Runnable next) {
             List<CacheEntry> oldest = new ArrayList<>();
             for (CacheEntry entry : entries(page)) {
-                if (ages.take(entry.lastUse, entry.bytes) && (coversAllSlots || isNearestMember(entry.key))) {
+                if (ages.select(entry.lastUse, entry.bytes) && (coversAllSlots || isNearestMember(entry.key))) {
                     oldest.add(entry);
                 }
             }
@@ -131,7 +131,7 @@ final class CacheEviction {
 
         private boolean isNearestMember(Key key) {
             return table.configuration(table.slotOf(key))
-                    .flatMap(slot -> slot.members().stream().filter(registers.gateway().members()::isTrusted)
+                    .flatMap(slot -> slot.members().stream().filter(registers.gateway().members()::isLikelyToRespond)
                             .findFirst())
                     .filter(table.self()::equals).isPresent();
         }

@@ -77,7 +77,7 @@ final class ReadTimes {
                     .forEach(member -> hints.computeIfAbsent(member, _ -> new ArrayList<>()).add(key.middle())));
         }
         pending.clear();
-        hints.keySet().removeIf(member -> !gateway.members().isTrusted(member));
+        hints.keySet().removeIf(member -> !gateway.members().isLikelyToRespond(member));
         hints.forEach((member, hashes) -> hashes.stream().gather(Gatherers.windowFixed(Request.MAX_BATCH))
                 .forEach(part -> gateway.members().ask(member, new Request.ReportReads(part), CALL, _ -> {})));
     }

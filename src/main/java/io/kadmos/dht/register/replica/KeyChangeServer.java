@@ -112,7 +112,7 @@ public final class KeyChangeServer {
             askedAt = loop.uptime();
             PendingPoll query = new PendingPoll(this, request, reply);
             open = Optional.of(query);
-            boolean isBehind = log.behind(request.behind(), watched).filter(reported -> reported.rows().isEmpty())
+            boolean isBehind = log.changesAfter(request.behind(), watched).filter(reported -> reported.rows().isEmpty())
                     .isEmpty();
             if (isNew) {
                 query.reply();
@@ -151,7 +151,7 @@ public final class KeyChangeServer {
         private void reply() {
             timer.cancel();
             gateway.open = Optional.empty();
-            Optional<Page> reported = log.behind(request.behind(), request.watched());
+            Optional<Page> reported = log.changesAfter(request.behind(), request.watched());
             boolean isAll = reported.map(Page::isAll).orElse(true);
             boolean isStatement = reported.isEmpty()
                     || (isAll && loop.uptime().minus(gateway.statedAt).compareTo(STATEMENT) >= 0);

@@ -35,7 +35,7 @@ public final class ExpirySweeper {
     /** How much later a member begins than the member before it. */
     private static final Duration TURN = Duration.ofSeconds(30);
     /** The sweep interval while clients watch keys, so that they learn quickly that a value such as a lock expired. */
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
 
     private final Member self;
@@ -64,7 +64,7 @@ public final class ExpirySweeper {
     /** Starts sweeping, until the loop stops. */
     public void start() {
         sweptAt = loop.uptime();
-        loop.schedule(LOOK, this::check);
+        loop.schedule(CHECK_INTERVAL, this::check);
     }
 
     /** Whether values expire faster than they are swept. */
@@ -86,7 +86,7 @@ public final class ExpirySweeper {
             hasFailedInSweep = false;
             registers.gateway().trustedTime().instant().ifPresent(time -> sweep(null, time));
         }
-        loop.schedule(LOOK, this::check);
+        loop.schedule(CHECK_INTERVAL, this::check);
     }
 
     private void sweep(@Nullable Expiry after, Instant until) {
@@ -122,14 +122,14 @@ public final class ExpirySweeper {
     /** Whether the members that come before this node have had their turns. */
     private boolean isDue(Expiry expiry, Instant now) {
         long before = members(expiry).stream().takeWhile(member -> !member.equals(self))
-                .filter(registers.gateway().members()::isTrusted).count();
+                .filter(registers.gateway().members()::isLikelyToRespond).count();
         return now.toEpochMilli() - expiry.atMillis() >= before * TURN.toMillis();
     }
 
     /** Without a quorum, the value would block its page until the call times out. */
     private boolean hasQuorum(Expiry expiry) {
         return table.configuration(expiry.slot())
-                .map(members -> Votes.cast(members, registers.gateway().members()::isTrusted).isWon()).orElse(true);
+                .map(members -> Votes.cast(members, registers.gateway().members()::isLikelyToRespond).isWon()).orElse(true);
     }
 
     private List<Member> members(Expiry expiry) {

@@ -57,7 +57,7 @@ final class OldTombstones {
         Map.Entry<Slot, SlotEpoch> next = waiting.pollFirstEntry();
         collecting = next == null ? null : next.getKey();
         if (next != null) {
-            forgetBehind(next.getValue(), null, null, key -> true, this::collectNext);
+            forgetAfterKey(next.getValue(), null, null, key -> true, this::collectNext);
         }
     }
 
@@ -72,12 +72,12 @@ final class OldTombstones {
         boolean isPage = !theirs.more() || !theirs.rows().isEmpty();
         if (isPage && rows.tombstones(where.slot()) > 0) {
             Set<Key> kept = theirs.rows().stream().map(RowDigest::key).collect(Collectors.toSet());
-            forgetBehind(where, after, theirs.more() ? theirs.rows().getLast().key() : null,
+            forgetAfterKey(where, after, theirs.more() ? theirs.rows().getLast().key() : null,
                     key -> !kept.contains(key), () -> {});
         }
     }
 
-    private void forgetBehind(SlotEpoch where, @Nullable Key after, @Nullable Key last, Predicate<Key> isChosen,
+    private void forgetAfterKey(SlotEpoch where, @Nullable Key after, @Nullable Key last, Predicate<Key> isChosen,
             Runnable ended) {
         rows.list(where.slot(), after, Response.Rows.MAX_ROWS, found -> {
             Listing listing = found.orElse(Listing.NOTHING);
@@ -85,7 +85,7 @@ final class OldTombstones {
                     .filter(item -> isUpTo(item.key(), last) && isChosen.test(item.key()))
                     .forEach(item -> forget(where, item.key()));
             if (listing.more() && (last == null || Key.BY_ID.compare(listing.last(), last) < 0)) {
-                forgetBehind(where, listing.last(), last, isChosen, ended);
+                forgetAfterKey(where, listing.last(), last, isChosen, ended);
             } else {
                 ended.run();
             }

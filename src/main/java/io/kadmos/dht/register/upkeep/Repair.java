@@ -152,7 +152,7 @@ public final class Repair {
     }
 
     private void pull(Member member, SlotEpoch where, Runnable done) {
-        if (members.isTrusted(member)) {
+        if (members.isLikelyToRespond(member)) {
             new SlotPull(replica, registers, missing, member, where).start(done);
         } else {
             done.run();

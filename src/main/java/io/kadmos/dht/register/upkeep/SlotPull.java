@@ -73,10 +73,10 @@ final class SlotPull {
 
     void start(Runnable whenDone) {
         done = whenDone;
-        pullBehind(null);
+        pullAfter(null);
     }
 
-    private void pullBehind(@Nullable Key after) {
+    private void pullAfter(@Nullable Key after) {
         members.ask(source, new ListRows(where, after), CALL, result -> {
             if (result instanceof CallResult.Responded(Response.Rows theirs, _)) {
                 Key next = theirs.more() && !theirs.rows().isEmpty() ? theirs.rows().getLast().key() : null;
@@ -104,7 +104,7 @@ final class SlotPull {
         if (row != null) {
             pull(row, () -> loop.execute(() -> pull(rows, next)));
         } else if (next != null) {
-            loop.schedule(pause, () -> pullBehind(next));
+            loop.schedule(pause, () -> pullAfter(next));
         } else {
             done.run();
         }
@@ -120,7 +120,7 @@ final class SlotPull {
             if (isRecent(theirs.accepted()) || (!row.isCorrupt() && isUpToDate(ours, theirs.accepted()))) {
                 proceed.run();
             } else if (theirs.accepted().epoch() == where.epoch() && !row.isCorrupt()) {
-                take(theirs.key(), proceed);
+                pullRecord(theirs.key(), proceed);
             } else if (ours == null && !row.isCorrupt()) {
                 unlessDeleted(theirs.key(), () -> identityRound(theirs.key(), row.promised(where.epoch()), proceed),
                         proceed);
@@ -168,7 +168,7 @@ final class SlotPull {
     }
 
     /** Without disk space, this replica still pulls tombstones, which free space. */
-    private void take(Key key, Runnable proceed) {
+    private void pullRecord(Key key, Runnable proceed) {
         Bodies bodies = replica.rows().hasSpaceForAnyRecord() ? Bodies.ALWAYS : Bodies.IF_SMALL;
         members.ask(source, new Query(where, key, bodies), CALL, result -> {
             if (result instanceof CallResult.Responded(Response.Current(var header, var body), _) && header != null

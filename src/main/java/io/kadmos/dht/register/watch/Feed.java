@@ -32,7 +32,7 @@ final class Feed {
     }
 
     /** Processes the response to a request that was sent for a given version of the watched key set. */
-    void take(KeyChanges changes, Duty asked, int asking) {
+    void onResponse(KeyChanges changes, Duty asked, int asking) {
         if (asking < interest) {
             return; // the response is late and skips changes of keys that are now watched
         }
@@ -72,7 +72,7 @@ final class Feed {
     }
 
     /** Whether the feed covers a slot in an epoch. */
-    boolean speaksFor(Slot slot, int epoch) {
+    boolean serves(Slot slot, int epoch) {
         Integer served = epochs.get(slot);
         return served != null && served == epoch;
     }

@@ -104,7 +104,7 @@ final class Feeds {
             }
             boolean identifiesItself = result instanceof CallResult.Responded(KeysChanged _, _);
             if (result instanceof CallResult.Responded(KeysChanged(var changes), _)) {
-                feed.take(changes, duty, asking);
+                feed.onResponse(changes, duty, asking);
                 reported.accept(node, changes);
             }
             if (isOpen && feed.isLast(request)) {
@@ -131,7 +131,7 @@ final class Feeds {
         }
         List<Configuration> slots = gateway.table().configurations();
         return !slots.isEmpty() && IntStream.range(0, slots.size()).allMatch(slot -> Votes.cast(slots.get(slot),
-                member -> speaker(member, new Slot(slot), slots.get(slot)).filter(feed -> feed.coversKeys(interest))
+                member -> servingFeed(member, new Slot(slot), slots.get(slot)).filter(feed -> feed.coversKeys(interest))
                         .isPresent())
                 .isWon());
     }
@@ -149,15 +149,15 @@ final class Feeds {
         List<Configuration> slots = gateway.table().configurations();
         return IntStream.range(0, slots.size()).mapToLong(slot -> {
             Configuration configuration = slots.get(slot);
-            long[] reported = configuration.members().stream().mapToLong(member -> speaker(member, new Slot(slot),
+            long[] reported = configuration.members().stream().mapToLong(member -> servingFeed(member, new Slot(slot),
                     configuration).map(feed -> feed.reported(reading)).orElse(0L)).sorted().toArray();
             return reported[reported.length - configuration.quorum()];
         }).min().orElse(0);
     }
 
-    private Optional<Feed> speaker(Member member, Slot slot, Configuration configuration) {
+    private Optional<Feed> servingFeed(Member member, Slot slot, Configuration configuration) {
         return Optional.ofNullable(feeds.get(member.node()))
-                .filter(feed -> feed.speaksFor(slot, configuration.epoch()));
+                .filter(feed -> feed.serves(slot, configuration.epoch()));
     }
 
     /**

@@ -41,7 +41,7 @@ final class HeardChanges {
      * time.
      */
     private static final Duration TIMEOUT_WITH_LARGE = Duration.ofSeconds(2);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final int ROUNDS_AT_ONCE = 32;
     private static final Call CALL = Call.within(Duration.ofSeconds(5));
     /** Above this backlog, nodes hold back their changes. */
@@ -55,13 +55,13 @@ final class HeardChanges {
     private final SequencedMap<Key, Open> open = new LinkedHashMap<>();
     private final SequencedMap<Key, Summary> latest = new LinkedHashMap<>();
     private int rounds;
-    private boolean isLooking;
+    private boolean isCheckScheduled;
 
     /** A key with an accepted record that may be chosen. */
     static final class Open {
 
         private final long position;
-        private final Map<Id, Said> said = new HashMap<>();
+        private final Map<Id, Report> said = new HashMap<>();
         private Duration newsAt = Duration.ZERO;
         private boolean isInRound;
 
@@ -80,13 +80,13 @@ final class HeardChanges {
      *
      * @param isAccepted whether its replica has accepted it in the epoch of its ballot
      */
-    private record Said(Summary summary, boolean isAccepted) {
+    private record Report(Summary summary, boolean isAccepted) {
 
         private Ballot ballot() {
             return summary.header().accepted();
         }
 
-        private static Said newer(Said a, Said b) {
+        private static Report newer(Report a, Report b) {
             int order = a.ballot().compareTo(b.ballot());
             return order < 0 || (order == 0 && b.isAccepted) ? b : a;
         }
@@ -119,7 +119,7 @@ final class HeardChanges {
 
     /** Changes were missed, so earlier reports may be outdated and no longer count towards a quorum. */
     void markUncertain() {
-        open.values().forEach(each -> each.said.replaceAll((_, said) -> new Said(said.summary(), false)));
+        open.values().forEach(each -> each.said.replaceAll((_, said) -> new Report(said.summary(), false)));
     }
 
     /** Processes the changes that a node reports, while all changes up to a position are known. */
@@ -131,17 +131,17 @@ final class HeardChanges {
                 int epoch = summary.header().accepted().epoch();
                 boolean isAccepted = served == null
                         || served.contains(new SlotEpoch(table.slotOf(row.key()), epoch));
-                heard(node, row.key(), new Said(summary, isAccepted), position);
+                heard(node, row.key(), new Report(summary, isAccepted), position);
             }
         }
     }
 
-    private void heard(Id node, Key key, Said said, long position) {
+    private void heard(Id node, Key key, Report said, long position) {
         if (isKnown(key, said.ballot())) {
             return;
         }
         Open each = open.computeIfAbsent(key, _ -> new Open(position));
-        each.said.merge(node, said, Said::newer);
+        each.said.merge(node, said, Report::newer);
         each.newsAt = now();
         if (isChosen(key, each, said.ballot())) {
             choose(key, each, said.summary());
@@ -157,7 +157,7 @@ final class HeardChanges {
     private boolean isChosen(Key key, Open each, Ballot ballot) {
         Optional<Configuration> configuration = table.configuration(table.slotOf(key));
         return configuration.filter(known -> known.epoch() == ballot.epoch() && Votes.cast(known, member -> {
-            Said said = each.said.get(member.node());
+            Report said = each.said.get(member.node());
             return said != null && said.isAccepted() && said.ballot().equals(ballot);
         }).isWon()).isPresent();
     }
@@ -182,10 +182,10 @@ final class HeardChanges {
     }
 
     private void check() {
-        if (!isLooking && !open.isEmpty()) {
-            isLooking = true;
-            registers.gateway().loop().schedule(LOOK, () -> {
-                isLooking = false;
+        if (!isCheckScheduled && !open.isEmpty()) {
+            isCheckScheduled = true;
+            registers.gateway().loop().schedule(CHECK_INTERVAL, () -> {
+                isCheckScheduled = false;
                 Duration now = now();
                 List<Key> late = open.entrySet().stream()
                         .filter(each -> each.getValue().isOverdue(now))
@@ -202,7 +202,7 @@ final class HeardChanges {
      */
     private void decide(Key key) {
         Open each = Objects.requireNonNull(open.get(key));
-        Map<Id, Said> before = Map.copyOf(each.said);
+        Map<Id, Report> before = Map.copyOf(each.said);
         each.isInRound = true;
         rounds++;
         registers.repair(key, CALL, outcome -> {

@@ -49,12 +49,12 @@ final class Subscriptions {
         List<Subscription> found = new ArrayList<>(ofOneKey.getOrDefault(key, Set.of()));
         if (!ofRanges.isEmpty()) {
             Bytes point = Bytes.wrap(key.utf8());
-            ofRanges.stream().filter(each -> follows(each, point)).forEach(found::add);
+            ofRanges.stream().filter(each -> watches(each, point)).forEach(found::add);
         }
         return found;
     }
 
-    private static boolean follows(Subscription subscription, Bytes point) {
+    private static boolean watches(Subscription subscription, Bytes point) {
         return subscription.keys() instanceof WatchedKeys.Many(var ranges) && ranges.parts().stream()
                 .anyMatch(part -> KeyRange.compare(part.from(), point) <= 0 && KeyRange.compare(point, part.end()) < 0);
     }

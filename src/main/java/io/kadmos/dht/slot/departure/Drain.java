@@ -49,8 +49,8 @@ public final class Drain {
     private State state = State.IDLE;
     private int total;
     private int moved;
-    private int idleLooks;
-    private int emptyLooks;
+    private int idleChecks;
+    private int emptyChecks;
 
     /**
      * A drain that has not started.
@@ -95,18 +95,18 @@ public final class Drain {
         int before = moved;
         int held = held();
         moved = Math.max(0, total - held);
-        idleLooks = moved > before ? 0 : idleLooks + 1;
-        emptyLooks = held == 0 && membership.bootstrapRecord().isPresent() ? emptyLooks + 1 : 0;
-        if (emptyLooks > 0) {
+        idleChecks = moved > before ? 0 : idleChecks + 1;
+        emptyChecks = held == 0 && membership.bootstrapRecord().isPresent() ? emptyChecks + 1 : 0;
+        if (emptyChecks > 0) {
             releases.ask();
         }
-        if (emptyLooks >= EMPTY && releases.awaited().isEmpty()) {
+        if (emptyChecks >= EMPTY && releases.awaited().isEmpty()) {
             enter(State.DRAINED);
             membership.enter(NodeState.GONE);
             return;
         }
         boolean isWaiting = held > 0 || !unreleasedBy().isEmpty();
-        enter(isWaiting && idleLooks > MAX_CHECKS ? State.FAILED : State.DRAINING);
+        enter(isWaiting && idleChecks > MAX_CHECKS ? State.FAILED : State.DRAINING);
         context.loop().schedule(context.settings().tick().dividedBy(CHECKS), this::watch);
     }
 
@@ -135,7 +135,7 @@ public final class Drain {
             case DRAINING -> progress();
             case DRAINED -> "all " + total + " slots are handed over, " + retirement.valuesConfirmed()
                     + " values were read back" + missing() + ": stopping this node loses nothing";
-            case FAILED -> emptyLooks > 0
+            case FAILED -> emptyChecks > 0
                     ? progress()
                     : String.join("; ", waiting()) + "; other nodes that are ready: " + ready() + danger();
         };
@@ -151,7 +151,7 @@ public final class Drain {
         int others = total - moved;
         for (Slot slot : context.table().which(known -> known.current().contains(context.self()))) {
             String names = context.table().configuration(slot).orElseThrow().members().stream()
-                    .filter(member -> !member.equals(context.self()) && !isThere(member)).map(this::name)
+                    .filter(member -> !member.equals(context.self()) && !isReachable(member)).map(this::name)
                     .collect(Collectors.joining(" and "));
             if (!names.isEmpty()) {
                 silent.merge(names, 1, Integer::sum);
@@ -169,7 +169,7 @@ public final class Drain {
 
     /** The members whose release is the only thing that the drain still waits for. */
     private List<Member> unreleasedBy() {
-        return emptyLooks >= EMPTY && state != State.DRAINED ? releases.awaited() : List.of();
+        return emptyChecks >= EMPTY && state != State.DRAINED ? releases.awaited() : List.of();
     }
 
     private String release() {
@@ -199,11 +199,11 @@ public final class Drain {
     }
 
     private boolean stays(Member member) {
-        return !member.equals(context.self()) && isThere(member)
+        return !member.equals(context.self()) && isReachable(member)
                 && membership.peer(member.node()).filter(peer -> peer.state() == NodeState.ACTIVE).isPresent();
     }
 
-    private boolean isThere(Member member) {
+    private boolean isReachable(Member member) {
         return membership.peer(member.node())
                 .filter(peer -> !peer.isSuspect() && peer.asMember().equals(member)).isPresent();
     }

@@ -52,7 +52,7 @@ final class Eraser {
             if (keys.isEmpty()) {
                 proceed(slot, page);
             }
-            keys.forEach(key -> context.rows().eraseIf(slot, key, () -> isUseless(slot), () -> {
+            keys.forEach(key -> context.rows().eraseIf(slot, key, () -> isErasable(slot), () -> {
                 if (--unread == 0) {
                     proceed(slot, page);
                 }
@@ -62,7 +62,7 @@ final class Eraser {
 
     private void proceed(Slot slot, Listing page) {
         context.loop().execute(() -> {
-            if (page.more() && isUseless(slot)) {
+            if (page.more() && isErasable(slot)) {
                 eraseAfter(slot, page.last());
                 return;
             }
@@ -73,7 +73,7 @@ final class Eraser {
         });
     }
 
-    private boolean isUseless(Slot slot) {
+    private boolean isErasable(Slot slot) {
         return !isKept.test(slot) && context.table().state(slot)
                 .filter(state -> state.replica() == ReplicaState.INACTIVE && !state.current().contains(context.self()))
                 .isPresent();

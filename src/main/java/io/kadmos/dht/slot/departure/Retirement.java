@@ -99,10 +99,10 @@ public final class Retirement {
     }
 
     private boolean isRetiring(SlotState state) {
-        return state.replica() == ReplicaState.SEALED && !state.isUndecided() && isUseless(state);
+        return state.replica() == ReplicaState.SEALED && !state.isUndecided() && isNonMember(state);
     }
 
-    private boolean isUseless(SlotState state) {
+    private boolean isNonMember(SlotState state) {
         return !state.current().contains(context.self());
     }
 

@@ -76,7 +76,7 @@ public final class Targets {
         for (int distance = 0; distance < space.count(); distance++) {
             for (Holder node : nodes) {
                 if (node.hasCapacity() && fits(node, node.home ^ distance)) {
-                    take(node, node.home ^ distance);
+                    assign(node, node.home ^ distance);
                 }
             }
         }
@@ -108,14 +108,14 @@ public final class Targets {
                 && node.inZone[slot] < shares.zoneLimit();
     }
 
-    private void take(Holder node, int slot) {
+    private void assign(Holder node, int slot) {
         holders.get(slot).add(node);
         node.slots.add(slot);
         node.holds[slot] = true;
         node.inZone[slot]++;
     }
 
-    private void giveUp(Holder node, int slot) {
+    private void unassign(Holder node, int slot) {
         holders.get(slot).remove(node);
         node.slots.remove(/* index */ node.slots.lastIndexOf(slot));
         node.holds[slot] = false;
@@ -180,9 +180,9 @@ public final class Targets {
     private void accept(Offer offer) {
         Offer cause = offer.cause;
         if (cause != null) {
-            giveUp(cause.to, offer.slot);
+            unassign(cause.to, offer.slot);
             accept(cause);
         }
-        take(offer.to, offer.slot);
+        assign(offer.to, offer.slot);
     }
 }

@@ -24,7 +24,7 @@ final class Outages {
     private final Duration tick;
     /** Never iterated in an order that matters. */
     private final Map<Member, Outage> records = new HashMap<>();
-    private Duration lastLook;
+    private Duration lastCheck;
     private Duration passed = Duration.ZERO;
 
     /** No member has had an outage yet. */
@@ -32,7 +32,7 @@ final class Outages {
         this.replaceAfter = replaceAfter;
         this.steady = replaceAfter.dividedBy(5);
         this.tick = tick;
-        this.lastLook = now;
+        this.lastCheck = now;
     }
 
     private static final class Outage {
@@ -53,18 +53,18 @@ final class Outages {
     void check(Collection<Member> members, Duration now) {
         records.keySet().retainAll(members);
         Duration longest = tick.multipliedBy(2);
-        Duration since = now.minus(lastLook);
+        Duration since = now.minus(lastCheck);
         passed = since.compareTo(longest) < 0 ? since : longest;
-        lastLook = now;
+        lastCheck = now;
     }
 
     /** Records that a member is serving, in the start with this number. */
     void serves(Member member, long incarnation) {
-        Outage known = records.computeIfAbsent(member, _ -> new Outage(incarnation, lastLook));
+        Outage known = records.computeIfAbsent(member, _ -> new Outage(incarnation, lastCheck));
         if (known.incarnation != incarnation) {
             known.incarnation = incarnation;
             isAway(member);
-        } else if (lastLook.minus(known.servingSince).compareTo(steady) >= 0) {
+        } else if (lastCheck.minus(known.servingSince).compareTo(steady) >= 0) {
             Duration left = known.total.minus(passed);
             known.total = left.isNegative() ? Duration.ZERO : left;
         }
@@ -72,8 +72,8 @@ final class Outages {
 
     /** Records that a member is not serving. */
     void isAway(Member member) {
-        Outage known = records.computeIfAbsent(member, _ -> new Outage(0, lastLook));
-        known.servingSince = lastLook;
+        Outage known = records.computeIfAbsent(member, _ -> new Outage(0, lastCheck));
+        known.servingSince = lastCheck;
         Duration total = known.total.plus(passed);
         Duration most = replaceAfter.plus(steady);
         known.total = total.compareTo(most) < 0 ? total : most;

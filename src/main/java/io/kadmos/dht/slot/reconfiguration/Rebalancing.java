@@ -75,7 +75,7 @@ public final class Rebalancing {
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private final List<SlotReconfiguration> running = new ArrayList<>();
     private @Nullable ClusterView seen;
-    private @Nullable Timer nextLook;
+    private @Nullable Timer nextCheck;
     private boolean isSoon;
     private int activating;
 
@@ -130,16 +130,16 @@ public final class Rebalancing {
 
     /** Starts checking, until the loop ends. */
     public void start() {
-        nextLook = context.loop().schedule(jittered(context.settings().tick()), this::tick);
-        context.loop().schedule(jittered(haste()), this::finish);
+        nextCheck = context.loop().schedule(jittered(context.settings().tick()), this::tick);
+        context.loop().schedule(jittered(shortTick()), this::finish);
     }
 
     /** Checks before the next tick, because a member wants to leave. */
     public void checkSoon() {
-        if (nextLook != null && !isSoon) {
+        if (nextCheck != null && !isSoon) {
             isSoon = true;
-            nextLook.cancel();
-            nextLook = context.loop().schedule(jittered(haste()), this::tick);
+            nextCheck.cancel();
+            nextCheck = context.loop().schedule(jittered(shortTick()), this::tick);
         }
     }
 
@@ -148,7 +148,7 @@ public final class Rebalancing {
         return running.stream().map(SlotReconfiguration::next);
     }
 
-    private Duration haste() {
+    private Duration shortTick() {
         return context.settings().tick().dividedBy(HASTE);
     }
 
@@ -158,7 +158,7 @@ public final class Rebalancing {
 
     private void tick() {
         isSoon = false;
-        nextLook = context.loop().schedule(jittered(context.settings().tick()), this::tick);
+        nextCheck = context.loop().schedule(jittered(context.settings().tick()), this::tick);
         own.refresh().ifPresent(this::propose);
     }
 
@@ -249,11 +249,11 @@ public final class Rebalancing {
             checkSoon();
         }
         return !busy.contains(slot) && pending.isTurnOf(context.self(), current.members(),
-                member -> membership.isSuspect(member.node()), isUrgent ? haste() : context.settings().tick(), now);
+                member -> membership.isSuspect(member.node()), isUrgent ? shortTick() : context.settings().tick(), now);
     }
 
     private void finish() {
-        context.loop().schedule(jittered(haste()), this::finish);
+        context.loop().schedule(jittered(shortTick()), this::finish);
         Map<SlotReconfiguration, List<Slot>> undecided = new LinkedHashMap<>();
         for (Slot slot : context.table().which(SlotState::isUndecided)) {
             SlotState state = context.table().state(slot).orElseThrow();

@@ -84,10 +84,10 @@ final class ReconfigurationRun {
     void start() {
         lastProgress = context.loop().uptime();
         if (change.joiners().isEmpty()) {
-            new ReadableSlots(context, !change.departingMembers().isEmpty(), this::decide).find(places(),
+            new ReadableSlots(context, !change.departingMembers().isEmpty(), this::decide).find(slotEpochs(),
                     change.present().stream().filter(change.staying()::contains).toList());
         } else if (Configuration.needsAll(change.next())
-                && places().stream().anyMatch(where -> where.epoch() != BootstrapRecord.EPOCH)) {
+                && slotEpochs().stream().anyMatch(where -> where.epoch() != BootstrapRecord.EPOCH)) {
             introduce();
         } else {
             preCopy();
@@ -127,14 +127,14 @@ final class ReconfigurationRun {
         ask(new PrepareReconfiguration(slots, ballot), (member, result) -> promiseEnded(member, result, ballot));
     }
 
-    private List<SlotEpoch> places() {
+    private List<SlotEpoch> slotEpochs() {
         return change.slots().stream().flatMap(slot -> context.table().configuration(slot).stream()
                 .map(present -> new SlotEpoch(slot, present.epoch()))).toList();
     }
 
     private void preCopy() {
         Member joiner = change.joiners().getFirst();
-        context.calls().ask(joiner, new PreCopy(places(), change.present()), CALL_TIMEOUT, this::preCopied);
+        context.calls().ask(joiner, new PreCopy(slotEpochs(), change.present()), CALL_TIMEOUT, this::preCopied);
     }
 
     private void preCopied(CallResult result) {
@@ -167,7 +167,7 @@ final class ReconfigurationRun {
 
     private void promiseEnded(Member member, CallResult result, Ballot ballot) {
         List<ReconfigurationProposal> before = in(State.PREPARING);
-        take(result, before, (proposal, verdict) -> proposal.onPrepareResponse(member, verdict));
+        applyVerdicts(result, before, (proposal, verdict) -> proposal.onPrepareResponse(member, verdict));
         Map<List<Member>, List<ReconfigurationProposal>> byValue = new LinkedHashMap<>();
         before.stream().filter(proposal -> proposal.state() == State.ACCEPTING)
                 .forEach(proposal -> byValue.computeIfAbsent(proposal.value(), _ -> new ArrayList<>()).add(proposal));
@@ -178,7 +178,7 @@ final class ReconfigurationRun {
     private void accept(Decree decree, List<ReconfigurationProposal> ready) {
         List<SlotEpoch> slots = ready.stream().map(ReconfigurationProposal::where).toList();
         ask(new AcceptReconfiguration(slots, decree), (member, result) -> {
-            take(result, ready, (proposal, verdict) -> proposal.onAcceptResponse(member, verdict));
+            applyVerdicts(result, ready, (proposal, verdict) -> proposal.onAcceptResponse(member, verdict));
             endIfComplete();
         });
     }
@@ -190,7 +190,7 @@ final class ReconfigurationRun {
     }
 
     /** Passes one member's verdicts to the proposals. A missing verdict counts as a rejection. */
-    private void take(CallResult result, List<ReconfigurationProposal> asked,
+    private void applyVerdicts(CallResult result, List<ReconfigurationProposal> asked,
             BiConsumer<ReconfigurationProposal, ReconfigurationVerdict> reported) {
         Map<Slot, ReconfigurationVerdict> verdicts = new HashMap<>();
         if (result instanceof CallResult.Responded(Response.ReconfigurationVerdicts(var all), _)) {

@@ -162,14 +162,14 @@ public final class Recovery {
 
         private void tryStateTransfers() {
             List<StateTransferTrial> trials = plan.trials();
-            if (trials.isEmpty() || isAboutGivingUp()) {
+            if (trials.isEmpty() || isForceRemoval()) {
                 surveyed();
             } else {
                 findBlocked(trials);
             }
         }
 
-        private boolean isAboutGivingUp() {
+        private boolean isForceRemoval() {
             return order.intent() == Intent.FORCE_REMOVE || order.intent() == Intent.PREVIEW_FORCE_REMOVE;
         }
 
@@ -180,7 +180,7 @@ public final class Recovery {
             }
             trials.getFirst().run(context.calls(), isBlocked -> {
                 if (isBlocked) {
-                    plan.block(trials.getFirst().taking().slot());
+                    plan.block(trials.getFirst().target().slot());
                 }
                 findBlocked(trials.subList(1, trials.size()));
             });
@@ -191,7 +191,7 @@ public final class Recovery {
             if (lost.isEmpty() && order.intent() == Intent.PREVIEW) {
                 lost.addAll(missing);
             }
-            List<Loss> losses = isAboutGivingUp() ? plan.needing(lost) : plan.losses(lost);
+            List<Loss> losses = isForceRemoval() ? plan.needing(lost) : plan.losses(lost);
             if (order.intent() == Intent.PREVIEW || order.intent() == Intent.PREVIEW_FORCE_REMOVE) {
                 report(missing, losses);
                 return;

@@ -61,7 +61,7 @@ final class RecoveryDecision {
      */
     void start(List<Loss> batch, Consumer<Ended> done) {
         batch.forEach(loss -> losses.put(loss.slot(), loss));
-        ask(new PrepareReconfiguration(places(losses.values()), ballot), done, verdicts -> {
+        ask(new PrepareReconfiguration(slotEpochs(losses.values()), ballot), done, verdicts -> {
             Map<List<Member>, List<Loss>> bySuccessors = new LinkedHashMap<>();
             losses.values().forEach(loss -> bySuccessors
                     .computeIfAbsent(successors(loss, verdicts), _ -> new ArrayList<>()).add(loss));
@@ -75,16 +75,16 @@ final class RecoveryDecision {
             return;
         }
         Map.Entry<List<Member>, List<Loss>> next = left.getFirst();
-        ask(new AcceptReconfiguration(places(next.getValue()), new Decree(ballot, next.getKey())), done, _ -> {
+        ask(new AcceptReconfiguration(slotEpochs(next.getValue()), new Decree(ballot, next.getKey())), done, _ -> {
             next.getValue().forEach(loss -> decided.add(plan.transition(loss, next.getKey())));
             accept(left.subList(1, left.size()), done);
         });
     }
 
-    private static List<SlotEpoch> places(Iterable<Loss> losses) {
-        List<SlotEpoch> places = new ArrayList<>();
-        losses.forEach(loss -> places.add(new SlotEpoch(loss.slot(), loss.configuration().epoch())));
-        return places;
+    private static List<SlotEpoch> slotEpochs(Iterable<Loss> losses) {
+        List<SlotEpoch> slotEpochs = new ArrayList<>();
+        losses.forEach(loss -> slotEpochs.add(new SlotEpoch(loss.slot(), loss.configuration().epoch())));
+        return slotEpochs;
     }
 
     /** The members of the highest recovery decree that any node has accepted; otherwise those of the plan. */

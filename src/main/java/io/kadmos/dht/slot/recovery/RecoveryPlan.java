@@ -75,7 +75,7 @@ final class RecoveryPlan {
     private Set<Member> responsibleFor(Slot slot) {
         ConfigurationTransition newest = newest(slot);
         Set<Member> members = new HashSet<>(newest.current().members());
-        if (newest.previous() != null && !isTakenOver(slot, newest)) {
+        if (newest.previous() != null && !hasActiveReplica(slot, newest)) {
             members.addAll(newest.previous().members());
         }
         return members;
@@ -140,12 +140,12 @@ final class RecoveryPlan {
      */
     private boolean waits(Slot slot, ConfigurationTransition newest, Set<Member> lost) {
         Configuration previous = newest.previous();
-        return previous != null && !isTakenOver(slot, newest) && (newest.isOfRecovery()
+        return previous != null && !hasActiveReplica(slot, newest) && (newest.isOfRecovery()
                 ? previous.members().stream().anyMatch(lost::contains)
                 : Votes.cast(previous, member -> !lost.contains(member)).isLost());
     }
 
-    private boolean isTakenOver(Slot slot, ConfigurationTransition newest) {
+    private boolean hasActiveReplica(Slot slot, ConfigurationTransition newest) {
         return surveysOf(slot).values().stream()
                 .anyMatch(survey -> survey.replica() == ReplicaState.ACTIVE && survey.replicaEpoch() == newest.epoch());
     }

@@ -112,7 +112,7 @@ final class SlotTransfer {
         listing = new Gather<>(plan.sources(),
                 (member, ended) -> context.calls().list(member, request, LIST_TIMEOUT, ended),
                 (member, result) -> listed(member, request, result, merge, after),
-                () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> take(merged, after),
+                () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> applyMerge(merged, after),
                         this::fail));
         listing.start();
     }
@@ -120,7 +120,7 @@ final class SlotTransfer {
     private RowsRequest request(@Nullable Key after) {
         RowsRequest request = plan.request().apply(after);
         return getsShortPages && request instanceof ListStateTransfer list
-                ? new ListStateTransfer(list.taking(), after)
+                ? new ListStateTransfer(list.transfer(), after)
                 : request;
     }
 
@@ -130,13 +130,13 @@ final class SlotTransfer {
             getsShortPages |= request instanceof ListStateTransfer list && list.isLong()
                     && page.rows().size() <= Response.Rows.MAX_ROWS;
             closedTimestamp = closedTimestamp.and(page.closedTimestamp());
-            merge.add(member, page).ifPresent(merged -> take(merged, after));
+            merge.add(member, page).ifPresent(merged -> applyMerge(merged, after));
         });
     }
 
-    private void take(Merged merged, @Nullable Key after) {
+    private void applyMerge(Merged merged, @Nullable Key after) {
         stopListing();
-        context.closedTimestamps().takeOver(closedTimestamp,
+        context.closedTimestamps().inherit(closedTimestamp,
                 () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
@@ -229,7 +229,7 @@ final class SlotTransfer {
                     || row.record().filter(held -> !held.accepted().isBelow(record.accepted())).isEmpty();
             if (mayChangeRows() && (isBehind || !isSource())) {
                 if (context.rows().hasSpaceFor(row, record)) {
-                    context.rows().takeOver(row, record);
+                    context.rows().storeTransferred(row, record);
                 } else {
                     lacksSpace = true;
                 }

@@ -68,9 +68,9 @@ final class StateTransferMerge {
     }
 
     /** How many members of the previous epoch must list their pages. */
-    static int sourcesOf(ConfigurationTransition taking) {
-        Configuration previous = Objects.requireNonNull(taking.previous());
-        return taking.isOfRecovery() ? previous.members().size() : previous.half();
+    static int sourcesOf(ConfigurationTransition transition) {
+        Configuration previous = Objects.requireNonNull(transition.previous());
+        return transition.isOfRecovery() ? previous.members().size() : previous.half();
     }
 
     /** A row that survives, and the member that has it. */

@@ -24,10 +24,10 @@ import io.kadmos.dht.slot.transfer.StateTransferMerge.Merged;
  * Tries the merges of a state transfer page by page, without fetching records, to distinguish a transfer that corrupt
  * rows block permanently from one that is in progress (protocol.md T4, V4). Event loop only.
  *
- * @param taker a new member that is not active yet
+ * @param receiver a new member that is not active yet
  * @param holders all live nodes that have rows to hand over; at least one
  */
-public record StateTransferTrial(SlotTransition taking, Member taker, List<Member> holders) {
+public record StateTransferTrial(SlotTransition target, Member receiver, List<Member> holders) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -42,7 +42,7 @@ public record StateTransferTrial(SlotTransition taking, Member taker, List<Membe
     }
 
     private void tryAfter(@Nullable Key after, MemberCalls calls, Consumer<Boolean> isBlocked) {
-        RollCall.ask(calls, holders, new ListStateTransfer(taking, after), TIMEOUT, heard -> {
+        RollCall.ask(calls, holders, new ListStateTransfer(target, after), TIMEOUT, heard -> {
             if (heard instanceof Heard.All(var pages)
                     && pages.values().stream().allMatch(StateTransferPage.class::isInstance)) {
                 Optional<Merged> merged = merge(pages);
@@ -55,8 +55,8 @@ public record StateTransferTrial(SlotTransition taking, Member taker, List<Membe
     }
 
     private Optional<Merged> merge(Map<Member, Response> pages) {
-        ConfigurationTransition transition = taking.transition();
-        StateTransferMerge merge = new StateTransferMerge(taker, Objects.requireNonNull(transition.previous()),
+        ConfigurationTransition transition = target.transition();
+        StateTransferMerge merge = new StateTransferMerge(receiver, Objects.requireNonNull(transition.previous()),
                 StateTransferMerge.sourcesOf(transition));
         for (Map.Entry<Member, Response> page : pages.entrySet()) {
             Optional<Merged> merged = merge.add(page.getKey(), (StateTransferPage) page.getValue());

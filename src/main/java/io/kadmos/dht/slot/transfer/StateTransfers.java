@@ -87,8 +87,8 @@ public final class StateTransfers {
                 .isPresent();
     }
 
-    private boolean isStill(Slot slot, ConfigurationTransition taking) {
-        return context.table().state(slot).filter(state -> state.transition().equals(taking)).isPresent();
+    private boolean isStill(Slot slot, ConfigurationTransition transition) {
+        return context.table().state(slot).filter(state -> state.transition().equals(transition)).isPresent();
     }
 
     private void next() {
@@ -99,22 +99,22 @@ public final class StateTransfers {
     }
 
     private void begin(Slot slot) {
-        ConfigurationTransition taking = context.table().state(slot).orElseThrow().transition();
-        Configuration previous = taking.previous();
-        if (!isNeeded(slot) || previous == null || !context.table().trust().covers(taking.current())) {
+        ConfigurationTransition transition = context.table().state(slot).orElseThrow().transition();
+        Configuration previous = transition.previous();
+        if (!isNeeded(slot) || previous == null || !context.table().trust().covers(transition.current())) {
             ended(slot);
             return;
         }
-        List<Member> members = Stream.concat(previous.members().stream(), taking.current().members().stream())
+        List<Member> members = Stream.concat(previous.members().stream(), transition.current().members().stream())
                 .distinct().toList();
-        SlotTransition reported = new SlotTransition(slot, taking);
-        int needed = StateTransferMerge.sourcesOf(taking);
+        SlotTransition reported = new SlotTransition(slot, transition);
+        int needed = StateTransferMerge.sourcesOf(transition);
         TransferPlan plan = new TransferPlan(members, previous, needed,
                 after -> new ListStateTransfer(reported, after, after != null && running <= MAX_RUNNING_LONG),
-                () -> isNeeded(slot) && isStill(slot, taking));
+                () -> isNeeded(slot) && isStill(slot, transition));
         new SlotTransfer(context, slot, plan, Pace.AT_ONCE, progress::moved, complete -> {
             complete.ifPresent(
-                    obsolete -> context.table().activate(slot, taking, obsolete, () -> activated(slot)));
+                    obsolete -> context.table().activate(slot, transition, obsolete, () -> activated(slot)));
             ended(slot);
             next();
         }).start();

@@ -64,17 +64,17 @@ public final class TransferServer {
      * trusted (protocol.md T1, B1).
      */
     private void list(ListStateTransfer request, Consumer<Response> reply) {
-        Slot slot = request.taking().slot();
-        ConfigurationTransition taking = request.taking().transition();
-        table.learn(List.of(request.taking()), () -> {
+        Slot slot = request.transfer().slot();
+        ConfigurationTransition transition = request.transfer().transition();
+        table.learn(List.of(request.transfer()), () -> {
             SlotState state = table.state(slot).orElse(null);
-            if (state == null || taking.isNewerThan(state.transition())) {
+            if (state == null || transition.isNewerThan(state.transition())) {
                 // This node had no bootstrap record when the request arrived, so it has learned nothing and is not
                 // sealed.
                 reply.accept(new Response.NotActive());
-            } else if (state.transition().isNewerThan(taking)) {
+            } else if (state.transition().isNewerThan(transition)) {
                 reply.accept(new Response.WrongEpoch(state.transition()));
-            } else if (!table.isActivating(slot) && mayHandOver(state, taking)) {
+            } else if (!table.isActivating(slot) && mayHandOver(state, transition)) {
                 list(slot, request, state.isActive(), reply);
             } else {
                 reply.accept(new Response.NotActive());
@@ -82,11 +82,11 @@ public final class TransferServer {
         });
     }
 
-    private boolean mayHandOver(SlotState state, ConfigurationTransition taking) {
-        Configuration previous = taking.previous();
+    private boolean mayHandOver(SlotState state, ConfigurationTransition transition) {
+        Configuration previous = transition.previous();
         return state.isActive()
                 ? table.trust().covers(state.current())
-                : previous != null && state.isSealedFor(taking) && table.trust().covers(previous);
+                : previous != null && state.isSealedFor(transition) && table.trust().covers(previous);
     }
 
     private void list(Slot slot, ListStateTransfer request, boolean active, Consumer<Response> reply) {

@@ -123,7 +123,7 @@ class RangeClientTest {
 
     /** All members list one row, and report nothing about the rest of the range. */
     private void allListOnly(KeyEntry only) {
-        gateway.reply(new KeysListed(null, List.of(only), KeyRange.behind(only.key())), A, B, C);
+        gateway.reply(new KeysListed(null, List.of(only), KeyRange.justAfter(only.key())), A, B, C);
     }
 
     private static RangePage.Found found(String key) {

@@ -9,7 +9,7 @@ final class DownloadsNotAskedMutant {
 
     private DownloadsNotAskedMutant() {}
 
-    static void isUnused(ActiveDownloads downloads, UploadId upload, Consumer<Boolean> done) {
+    static void checkUnused(ActiveDownloads downloads, UploadId upload, Consumer<Boolean> done) {
         done.accept(true);
     }
 }

@@ -40,12 +40,12 @@ class FeedTest {
 
     @Test
     void aLateResponseAboutFewerKeysSkipsNoChangeOfTheOthers() {
-        feed.take(new KeyChanges(new ChangePoint(1, 5), true, 100, null, List.of()), DUTY, 2);
+        feed.onResponse(new KeyChanges(new ChangePoint(1, 5), true, 100, null, List.of()), DUTY, 2);
         take(new ChangePoint(1, 6), true, 200);
         assertThat(feed.heard()).isEqualTo(new ChangePoint(1, 5));
     }
 
     private void take(ChangePoint upTo, boolean continues, long until) {
-        feed.take(new KeyChanges(upTo, continues, until, null, List.of()), DUTY, 1);
+        feed.onResponse(new KeyChanges(upTo, continues, until, null, List.of()), DUTY, 1);
     }
 }

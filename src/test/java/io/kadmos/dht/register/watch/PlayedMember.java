@@ -103,7 +103,7 @@ final class PlayedMember {
                 .filter(row -> row.getValue().accepted().hlc() >= asked.since() && isIn(asked.range(), row.getKey()))
                 .map(row -> new KeyEntry(row.getKey(), Summary.of(row.getValue()))).toList();
         return found.size() > 1
-                ? new Response.KeysListed(served, found.subList(0, 1), KeyRange.behind(found.getFirst().key()))
+                ? new Response.KeysListed(served, found.subList(0, 1), KeyRange.justAfter(found.getFirst().key()))
                 : new Response.KeysListed(served, found, null);
     }
 

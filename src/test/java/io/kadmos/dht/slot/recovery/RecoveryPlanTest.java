@@ -126,8 +126,8 @@ final class RecoveryPlanTest {
         says(C, ReplicaState.ACTIVE, 5);
         says(E, ReplicaState.INACTIVE, 5);
         StateTransferTrial trial = plan.trials().getFirst();
-        assertThat(trial.taking()).isEqualTo(new SlotTransition(SLOT, MOVING));
-        assertThat(trial.taker()).isEqualTo(E);
+        assertThat(trial.target()).isEqualTo(new SlotTransition(SLOT, MOVING));
+        assertThat(trial.receiver()).isEqualTo(E);
         assertThat(trial.holders()).containsExactlyInAnyOrder(B, C);
     }
 

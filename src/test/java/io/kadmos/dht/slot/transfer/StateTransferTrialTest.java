@@ -57,10 +57,10 @@ class StateTransferTrialTest {
     private boolean isBlocked(List<Member> next, Response second) {
         cluster.reply(ListStateTransfer.class,
                 asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
-        ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present),
+        ConfigurationTransition transfer = new ConfigurationTransition(new Configuration(1, cluster.present),
                 new Configuration(2, next));
         List<Boolean> reported = new ArrayList<>();
-        new StateTransferTrial(new SlotTransition(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
+        new StateTransferTrial(new SlotTransition(PlayedCluster.SLOT, transfer), cluster.second, cluster.present)
                 .run(cluster.context.calls(), reported::add);
         cluster.pass(Duration.ofSeconds(3));
         assertThat(reported).hasSize(1);

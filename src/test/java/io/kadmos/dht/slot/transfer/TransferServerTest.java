@@ -29,7 +29,7 @@ class TransferServerTest {
     private static final Configuration FIRST = new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER));
     private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST,
             new Configuration(2, List.of(LoneReplica.OTHER)));
-    private static final ListStateTransfer RPC_METHOD = takingOver(SECOND);
+    private static final ListStateTransfer REQUEST = transferRequest(SECOND);
     private static final Key KEY = Key.of("key");
     private static final StoredRecord RECORD = Samples.record(1, "value");
     private static final SlotEpoch WHERE = new SlotEpoch(LoneReplica.SLOT, 1);
@@ -43,7 +43,7 @@ class TransferServerTest {
     void handsOverWhatItSealed() {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         store(KEY, RECORD);
-        ask(RPC_METHOD);
+        ask(REQUEST);
         ask(new FetchRecords(WHERE, List.of(Key.of("absent"), KEY)));
         replica.pass();
         assertThat(responses).containsExactlyInAnyOrder(
@@ -82,7 +82,7 @@ class TransferServerTest {
         replica.context.table().learn(LoneReplica.SLOT, staying);
         replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(), () -> {});
         replica.pass();
-        ask(takingOver(staying));
+        ask(transferRequest(staying));
         replica.pass();
         assertThat(responses).containsExactly(
                 new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
@@ -91,7 +91,7 @@ class TransferServerTest {
     @Test
     void handsOverOnlyWhenItsSealIsDurable() {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
-        ask(RPC_METHOD);
+        ask(REQUEST);
         assertThat(responses).isEmpty();
         replica.pass();
         assertThat(responses).containsExactly(
@@ -104,7 +104,7 @@ class TransferServerTest {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         store(KEY, RECORD);
         ConfigurationTransition staying = new ConfigurationTransition(FIRST, new Configuration(2, FIRST.members()));
-        ask(takingOver(staying));
+        ask(transferRequest(staying));
         replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(KEY), () -> {});
         replica.pass();
         assertThat(responses).containsExactly(new Response.NotActive());
@@ -116,7 +116,7 @@ class TransferServerTest {
         ConfigurationTransition third = new ConfigurationTransition(SECOND.current(),
                 new Configuration(3, FIRST.members()));
         replica.context.table().learn(LoneReplica.SLOT, third);
-        ask(RPC_METHOD);
+        ask(REQUEST);
         replica.pass();
         assertThat(responses).containsExactly(new Response.WrongEpoch(third));
     }
@@ -125,7 +125,7 @@ class TransferServerTest {
     void handsOverNothingFromADiskThatWasRolledBack() {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         replica.context.table().trust().seen(LoneReplica.OTHER, 1);
-        ask(RPC_METHOD);
+        ask(REQUEST);
         replica.pass();
         assertThat(responses).containsExactly(new Response.NotActive());
     }
@@ -136,7 +136,7 @@ class TransferServerTest {
      */
     @Test
     void handsOverNothingIfItBootstrapsDuringTheRequest() {
-        ask(RPC_METHOD);
+        ask(REQUEST);
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         replica.pass();
         assertThat(responses).containsExactly(new Response.NotActive());
@@ -152,7 +152,7 @@ class TransferServerTest {
         replica.pass();
     }
 
-    private static ListStateTransfer takingOver(ConfigurationTransition taking) {
-        return new ListStateTransfer(new SlotTransition(LoneReplica.SLOT, taking), null);
+    private static ListStateTransfer transferRequest(ConfigurationTransition transfer) {
+        return new ListStateTransfer(new SlotTransition(LoneReplica.SLOT, transfer), null);
     }
 }

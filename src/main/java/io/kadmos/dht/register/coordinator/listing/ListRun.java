@@ -66,18 +66,18 @@ public final class ListRun {
         private final List<Member> members;
         private final QuorumListing listing;
         private final Fanout fanout;
-        private final ConfigurationPoller whereabouts;
+        private final ConfigurationPoller configurationPoller;
         private @Nullable Timer waitLimit;
 
         Round(Configuration configuration) {
             this.configuration = configuration;
-            this.members = gateway.members().quickestFirst(configuration);
+            this.members = gateway.members().fastestFirst(configuration);
             this.listing = new QuorumListing(configuration);
             ListRows request = new ListRows(new SlotEpoch(slot, configuration.epoch()), after);
-            this.whereabouts = new ConfigurationPoller(gateway, request.where(), () -> end(new Step.Impossible()));
+            this.configurationPoller = new ConfigurationPoller(gateway, request.where(), () -> end(new Step.Impossible()));
             this.fanout = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                    this::ended, whereabouts::check);
+                    this::ended, configurationPoller::check);
         }
 
         void start() {
@@ -102,7 +102,7 @@ public final class ListRun {
         /** Ends the round, possibly without a silent member: only a new round can retry a member that rejected it. */
         private void end(Step step) {
             fanout.cancel();
-            whereabouts.cancel();
+            configurationPoller.cancel();
             if (waitLimit != null) {
                 waitLimit.cancel();
             }

@@ -56,7 +56,7 @@ final class RangeResponses {
             return index < 0 ? null : rows.get(index);
         }
 
-        private boolean speaksFor(Slot slot, int epoch) {
+        private boolean serves(Slot slot, int epoch) {
             Integer served = epochs.get(slot);
             return served != null && served == epoch;
         }
@@ -113,10 +113,10 @@ final class RangeResponses {
         if (ofNode.size() > KEPT_OF_A_NODE) {
             ofNode.removeLast();
         }
-        return reported != null && reported.stream().anyMatch(this::isNews);
+        return reported != null && reported.stream().anyMatch(this::isNewerThanKnown);
     }
 
-    private boolean isNews(SlotEpoch reported) {
+    private boolean isNewerThanKnown(SlotEpoch reported) {
         return table.configuration(reported.slot())
                 .filter(known -> Integer.compareUnsigned(reported.epoch(), known.epoch()) > 0).isPresent();
     }
@@ -143,7 +143,7 @@ final class RangeResponses {
 
     private @Nullable ReplicaPage reply(Member member, Slot slot, int epoch) {
         for (ReplicaPage reply : replies.getOrDefault(member.node(), new ArrayDeque<>())) {
-            if (reply.speaksFor(slot, epoch)) {
+            if (reply.serves(slot, epoch)) {
                 return reply;
             }
         }
@@ -168,11 +168,11 @@ final class RangeResponses {
             if (!isNothing && found.size() == most) {
                 return new Merged(found, next);
             }
-            next = KeyRange.behind(key);
+            next = KeyRange.justAfter(key);
             if (!isNothing) {
                 found.add(candidate);
                 next = candidate.folder() != null && candidate.endsFolder()
-                        ? KeyRange.behindAll(candidate.folder())
+                        ? KeyRange.afterPrefix(candidate.folder())
                         : next;
             } else if (candidate.endsFolder()) {
                 return new Merged(found, next);

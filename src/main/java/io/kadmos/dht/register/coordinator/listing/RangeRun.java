@@ -61,15 +61,15 @@ public final class RangeRun {
         RangeSurvey survey = new RangeSurvey(context, left.first(), most, 0, deadline);
         survey.start(heard -> heard.ifPresentOrElse(replies -> {
             Merged merged = replies.merge(most);
-            new KeysToRead(context, deadline, reads -> take(merged, reads))
+            new KeysToRead(context, deadline, reads -> addMerged(merged, reads))
                     .read(merged.toRead(context.gateway().trustedTime()));
         }, () -> end(survey.obstacle())));
     }
 
-    private void take(Merged merged, Map<Key, Resolution> reads) {
+    private void addMerged(Merged merged, Map<Key, Resolution> reads) {
         Bytes next = left.first().from();
         for (Candidate candidate : merged.candidates()) {
-            Bytes behind = KeyRange.behind(candidate.key());
+            Bytes behind = KeyRange.justAfter(candidate.key());
             if (KeyRange.compare(behind, next) <= 0) {
                 continue; // in a folder that is already listed
             }
@@ -95,9 +95,9 @@ public final class RangeRun {
         Bytes folder = candidate.folder();
         if (folder == null) {
             entries.add(found);
-            return KeyRange.behind(candidate.key());
+            return KeyRange.justAfter(candidate.key());
         }
-        Bytes behind = KeyRange.behindAll(folder);
+        Bytes behind = KeyRange.afterPrefix(folder);
         entries.add(new Folder(KeyRange.lastBefore(behind)));
         return behind;
     }

@@ -30,7 +30,7 @@ final class RangeSurvey {
      */
     private static final int DEVIATIONS = 4;
     /** Each lookup sends several requests to other nodes. */
-    private static final int LOOKED_FOR_AT_ONCE = 16;
+    private static final int MAX_LOOKUPS = 16;
     private static final int TIMEOUT_DIVISOR = 4;
 
     private final RangeContext context;
@@ -75,7 +75,7 @@ final class RangeSurvey {
             heard.accept(Optional.of(replies));
             return;
         }
-        missing.stream().limit(LOOKED_FOR_AT_ONCE).forEach(gateway.kademlia()::lookUpMembers);
+        missing.stream().limit(MAX_LOOKUPS).forEach(gateway.kademlia()::lookUpMembers);
         gateway.loop().schedule(backoff.next(deadline.remaining()), () -> {
             if (deadline.hasPassed()) {
                 heard.accept(Optional.empty());
@@ -113,7 +113,7 @@ final class RangeSurvey {
         private void start() {
             List<Member> members = asked.stream().map(Duty::member).toList();
             open = members.size();
-            awaited = (int) members.stream().filter(gateway.members()::isTrusted).count();
+            awaited = (int) members.stream().filter(gateway.members()::isLikelyToRespond).count();
             waitLimit = gateway.loop().schedule(gateway.members().hedgeDelay(members, deadline), () -> {
                 waitLimit = gateway.loop().schedule(deadline.share(TIMEOUT_DIVISOR),
                         () -> end(replies.missing()));
@@ -133,7 +133,7 @@ final class RangeSurvey {
                 obstacle = Reason.NO_INDEX;
             }
             open--;
-            awaited -= gateway.members().isTrusted(duty.member()) ? 1 : 0;
+            awaited -= gateway.members().isLikelyToRespond(duty.member()) ? 1 : 0;
             if (open == 0) {
                 end(replies.missing());
             } else if (awaited <= 0) {

@@ -77,7 +77,7 @@ public final class AnyCopyRead {
         Round(Slot slot, Configuration configuration) {
             this.query = new Query(new SlotEpoch(slot, configuration.epoch()), key, Bodies.ALWAYS);
             this.quorum = configuration.quorum();
-            this.members = gateway.members().quickestFirst(configuration).iterator();
+            this.members = gateway.members().fastestFirst(configuration).iterator();
         }
 
         void askNext() {

@@ -41,31 +41,31 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 public final class ReadRun {
 
     /** How often a quorum may disagree because of a write in progress, which an identity round would preempt. */
-    private static final int MAX_LOOKS = 3;
+    private static final int MAX_QUORUM_READS = 3;
 
     private final GatewayContext gateway;
     private final Key key;
     private final Deadline deadline;
-    private final Runnable makeWay;
+    private final Runnable releaseTurn;
     private final Consumer<Ending> done;
     private final Backoff backoff;
     private final Permit permit;
     private final boolean wantsBody;
-    private int checks = 1;
+    private int quorumReads = 1;
     private @Nullable EarlyBody early;
     /** Only one round requests the body before a quorum agrees, so later rounds do not wait for a large body. */
     private boolean hasAskedEarly;
 
     /**
-     * @param makeWay called whenever a response is overdue, and when a round has ended
+     * @param releaseTurn called whenever a response is overdue, and when a round has ended
      */
-    public ReadRun(GatewayContext gateway, Key key, Deadline deadline, Runnable makeWay, Consumer<Ending> done) {
-        this(true, gateway, key, deadline, makeWay, done);
+    public ReadRun(GatewayContext gateway, Key key, Deadline deadline, Runnable releaseTurn, Consumer<Ending> done) {
+        this(true, gateway, key, deadline, releaseTurn, done);
     }
 
-    private ReadRun(boolean wantsBody, GatewayContext gateway, Key key, Deadline deadline, Runnable makeWay,
+    private ReadRun(boolean wantsBody, GatewayContext gateway, Key key, Deadline deadline, Runnable releaseTurn,
             Consumer<Ending> done) {
-        this.makeWay = makeWay;
+        this.releaseTurn = releaseTurn;
         this.wantsBody = wantsBody;
         this.gateway = gateway;
         this.key = key;
@@ -91,16 +91,16 @@ public final class ReadRun {
             this.member = member;
         }
 
-        private void came(CallResult result) {
+        private void onResponse(CallResult result) {
             reply = result;
             waiting.accept(result);
         }
 
-        private void await(Consumer<CallResult> taken) {
+        private void await(Consumer<CallResult> listener) {
             if (reply == null) {
-                waiting = taken;
+                waiting = listener;
             } else {
-                taken.accept(reply);
+                listener.accept(reply);
             }
         }
     }
@@ -144,16 +144,16 @@ public final class ReadRun {
         private final QuorumRead read;
         private final Fanout fanout;
         private final RoundTrace.Watch watch;
-        private final ConfigurationPoller whereabouts;
+        private final ConfigurationPoller configurationPoller;
         private @Nullable Timer waitLimit;
 
         Round(Slot slot, Configuration configuration) {
             this.where = new SlotEpoch(slot, configuration.epoch());
             this.quorum = configuration.quorum();
-            this.members = gateway.members().quickestFirst(configuration);
+            this.members = gateway.members().fastestFirst(configuration);
             this.read = new QuorumRead(configuration);
-            this.whereabouts = new ConfigurationPoller(gateway, where, () -> end(new Step.Disagreement()));
-            this.fanout = new Fanout(members, this::ask, this::ended, this::overdue);
+            this.configurationPoller = new ConfigurationPoller(gateway, where, () -> end(new Step.Disagreement()));
+            this.fanout = new Fanout(members, this::ask, this::onResponse, this::overdue);
             this.watch = gateway.rounds().begin(Phase.QUERY);
         }
 
@@ -163,8 +163,8 @@ public final class ReadRun {
         }
 
         private void overdue() {
-            makeWay.run();
-            whereabouts.check();
+            releaseTurn.run();
+            configurationPoller.check();
         }
 
         private void ask(Member member, Consumer<CallResult> ended) {
@@ -176,7 +176,7 @@ public final class ReadRun {
             early = body;
             hasAskedEarly = true;
             ask(member, Bodies.ALWAYS, result -> {
-                body.came(result);
+                body.onResponse(result);
                 ended.accept(result);
             });
         }
@@ -185,7 +185,7 @@ public final class ReadRun {
             gateway.members().ask(member, new Query(where, key, bodies), deadline.call(), ended);
         }
 
-        private void ended(Member member, CallResult result) {
+        private void onResponse(Member member, CallResult result) {
             watch.replied(member, result);
             Step step = result instanceof CallResult.Responded(var response, _)
                     ? read.responded(member, response)
@@ -207,16 +207,16 @@ public final class ReadRun {
          */
         private void end(Step step) {
             fanout.cancel();
-            whereabouts.cancel();
+            configurationPoller.cancel();
             if (waitLimit != null) {
                 waitLimit.cancel();
             }
-            watch.ended(kind(step));
-            follow(step);
-            makeWay.run();
+            watch.ended(roundEnd(step));
+            execute(step);
+            releaseTurn.run();
         }
 
-        private RoundEnd kind(Step step) {
+        private RoundEnd roundEnd(Step step) {
             return switch (step) {
                 case Step.Agreed _ -> RoundEnd.SUCCEEDED;
                 case Step.Moved _ -> RoundEnd.MOVED;
@@ -224,7 +224,7 @@ public final class ReadRun {
             };
         }
 
-        private void follow(Step step) {
+        private void execute(Step step) {
             switch (step) {
                 case Step.Wait() -> {}
                 case Step.Agreed(var held, var holders) -> agreed(held, holders);
@@ -233,8 +233,8 @@ public final class ReadRun {
                     ReadRun.this.start();
                 }
                 case Step.Disagreement() -> {
-                    if (read.hasQuorum() && checks < MAX_LOOKS && read.sawCurrentEpoch()) {
-                        checks++;
+                    if (read.hasQuorum() && quorumReads < MAX_QUORUM_READS && read.sawCurrentEpoch()) {
+                        quorumReads++;
                         gateway.loop().schedule(backoff.brief(deadline.remaining()), ReadRun.this::start);
                     } else if (read.hasQuorum()) {
                         finish(new Ending.NeedsIdentityRound());
@@ -268,16 +268,16 @@ public final class ReadRun {
             EarlyBody sent = early;
             early = null;
             if (sent != null && holders.contains(sent.member)) {
-                sent.await(result -> take(result, agreed, holders));
+                sent.await(result -> onBodyResponse(result, agreed, holders));
             } else if (holders.isEmpty()) {
                 retry();
             } else {
                 ask(holders.getFirst(), Bodies.ALWAYS,
-                        result -> take(result, agreed, holders.subList(1, holders.size())));
+                        result -> onBodyResponse(result, agreed, holders.subList(1, holders.size())));
             }
         }
 
-        private void take(CallResult result, ReplicaValue agreed, List<Member> others) {
+        private void onBodyResponse(CallResult result, ReplicaValue agreed, List<Member> others) {
             if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)
                     && body != null && header != null && header.equals(agreed.header())) {
                 finish(new Ending.Agreed(new ReplicaValue(header, body)));

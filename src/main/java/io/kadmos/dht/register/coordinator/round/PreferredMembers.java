@@ -31,7 +31,7 @@ public final class PreferredMembers {
     private static final int OVERDUE = 3;
     private static final int SUSPECTED = 4;
 
-    private final Comparator<Member> quickest = this::compare;
+    private final Comparator<Member> fastest = this::compare;
     private final Id self;
     private final MemberCalls calls;
     private final Rpc rpc;
@@ -62,9 +62,9 @@ public final class PreferredMembers {
      * All members in order: this node, those in its zone, the others, those with overdue responses, and finally the
      * suspect ones. Each group is ordered by expected round-trip time.
      */
-    public List<Member> quickestFirst(Configuration configuration) {
+    public List<Member> fastestFirst(Configuration configuration) {
         List<Member> ranked = new ArrayList<>(configuration.members());
-        ranked.sort(quickest);
+        ranked.sort(fastest);
         return ranked;
     }
 
@@ -79,11 +79,11 @@ public final class PreferredMembers {
     }
 
     /**
-     * Like {@link #quickestFirst}, but responsive members with a full disk come first. Their promises then reject a
+     * Like {@link #fastestFirst}, but responsive members with a full disk come first. Their promises then reject a
      * write that would otherwise be stored with one copy too few (protocol.md S2).
      */
     public List<Member> fullFirst(Configuration configuration) {
-        List<Member> ranked = quickestFirst(configuration);
+        List<Member> ranked = fastestFirst(configuration);
         ranked.sort(Comparator.comparing(member -> !(space.isFull(member.node()) && rank(member.node()) < OVERDUE)));
         return ranked;
     }
@@ -100,7 +100,7 @@ public final class PreferredMembers {
     }
 
     /** Whether a member is likely to respond. */
-    public boolean isTrusted(Member member) {
+    public boolean isLikelyToRespond(Member member) {
         return rank(member.node()) < SUSPECTED;
     }
 

@@ -55,7 +55,7 @@ public final class JointUpdate implements Function {
     }
 
     /** Whether a write may be batched: it has no condition and no TTL, and is never retried. */
-    public static boolean suits(Mutation mutation) {
+    public static boolean isBatchable(Mutation mutation) {
         return mutation.effect() instanceof Effect.Update update && update.function().isSmall()
                 && update.timeToLive() == null && update.keepsExpiry() && !mutation.op().isKeyed()
                 && mutation.conditions().equals(Conditions.NONE);

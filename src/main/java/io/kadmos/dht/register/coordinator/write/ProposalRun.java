@@ -149,7 +149,7 @@ public final class ProposalRun {
         }
     }
 
-    private void again() {
+    private void retryWithBackoff() {
         if (deadline.hasPassed()) {
             abort(NotApplied.Reason.NO_QUORUM);
         } else {
@@ -164,7 +164,7 @@ public final class ProposalRun {
      * so they back off exponentially.
      */
     private void preempted(Configuration configuration, boolean isLarge) {
-        Runnable next = isLarge ? this::later : this::soon;
+        Runnable next = isLarge ? this::retryAfterLargeRound : this::retrySoon;
         if (!(operation instanceof Write write) || !write.isSent()) {
             next.run();
             return;
@@ -194,11 +194,11 @@ public final class ProposalRun {
         }
     }
 
-    private void later() {
+    private void retryAfterLargeRound() {
         gateway.loop().schedule(backoff.afterLargeRound(deadline.remaining()), this::attempt);
     }
 
-    private void soon() {
+    private void retrySoon() {
         gateway.loop().schedule(backoff.brief(deadline.remaining()), this::attempt);
     }
 
@@ -215,7 +215,7 @@ public final class ProposalRun {
         private final Proposal proposal;
         private final List<Member> members;
         private final Fanout prepare;
-        private final ConfigurationPoller whereabouts;
+        private final ConfigurationPoller configurationPoller;
         private final Duration began = gateway.loop().uptime();
         private boolean hasProposed;
         private @Nullable Timer waitLimit;
@@ -233,11 +233,11 @@ public final class ProposalRun {
             Prepare request = new Prepare(where, key, ballot, bodies);
             this.members = operation instanceof Write write && write.needsFreeSpace()
                     ? gateway.members().fullFirst(configuration)
-                    : gateway.members().quickestFirst(configuration);
-            this.whereabouts = new ConfigurationPoller(gateway, where, this::moved);
+                    : gateway.members().fastestFirst(configuration);
+            this.configurationPoller = new ConfigurationPoller(gateway, where, this::moved);
             this.prepare = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                    this::promiseEnded, whereabouts::check);
+                    this::onPrepareResponse, configurationPoller::check);
             this.watch = gateway.rounds().begin(Phase.PREPARE);
         }
 
@@ -250,16 +250,16 @@ public final class ProposalRun {
                     gateway.members().hedgeDelay(members.subList(0, quorum), deadline));
         }
 
-        private void promiseEnded(Member member, CallResult result) {
+        private void onPrepareResponse(Member member, CallResult result) {
             watch.replied(member, result);
-            follow(result instanceof CallResult.Responded(var response, _)
+            execute(result instanceof CallResult.Responded(var response, _)
                     ? decide(() -> proposal.onPrepareResponse(member, response, gateway.trustedTime()))
-                    : unanswered(member, result));
+                    : onCallFailed(member, result));
             waitIfRefused(member, result);
         }
 
         /** A busy member justifies another round only if it may be needed, because more rounds add to its load. */
-        private Step unanswered(Member member, CallResult result) {
+        private Step onCallFailed(Member member, CallResult result) {
             return isNeeded(member) && PreferredMembers.isRefusal(result)
                     ? proposal.refused(member)
                     : proposal.failed(member);
@@ -299,9 +299,9 @@ public final class ProposalRun {
         private void overdueAfterRefusal(Member member) {
             Step step = proposal.overdue();
             if (!(step instanceof Step.Wait)) {
-                follow(step);
+                execute(step);
             } else if (isNeeded(member)) {
-                follow(new Step.NoQuorum());
+                execute(new Step.NoQuorum());
             } else {
                 waitLimit = gateway.loop().schedule(SUSPICION_POLL, () -> overdueAfterRefusal(member));
             }
@@ -328,20 +328,20 @@ public final class ProposalRun {
             Accept request = new Accept(where, key, record);
             new Gather<CallResult>(configuration.members(),
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                    this::acceptEnded, () -> {}).start();
+                    this::onAcceptResponse, () -> {}).start();
         }
 
-        private void acceptEnded(Member member, CallResult result) {
+        private void onAcceptResponse(Member member, CallResult result) {
             if (current == this) {
                 watch.replied(member, result);
-                follow(result instanceof CallResult.Responded(var response, _)
+                execute(result instanceof CallResult.Responded(var response, _)
                         ? proposal.onAcceptResponse(member, response)
-                        : unanswered(member, result));
+                        : onCallFailed(member, result));
                 waitIfRefused(member, result);
             }
         }
 
-        private void follow(Step step) {
+        private void execute(Step step) {
             switch (step) {
                 case Step.Wait() -> {}
                 case Step.Accept(var record) -> accept(record);
@@ -351,7 +351,7 @@ public final class ProposalRun {
                 case Step.WriteIdempotencyRecord(var applied) ->
                     idempotencyRecords().write(applied,
                             reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
-                case Step.CheckGuard(var guard) -> check(guard);
+                case Step.CheckGuard(var guard) -> checkGuard(guard);
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);
                     learn(known -> known.withChosen(op));
@@ -366,7 +366,7 @@ public final class ProposalRun {
                 case Step.NoQuorum() -> {
                     end(RoundEnd.FAILED);
                     gateway.kademlia().lookUpMembers(where.slot());
-                    again();
+                    retryWithBackoff();
                 }
                 case Step.NeedsBody() -> {
                     end(RoundEnd.SUCCEEDED);
@@ -399,7 +399,7 @@ public final class ProposalRun {
             ProposalRun.this.end(new Ending.Succeeded(result, durable, configuration.members().size(), seen));
         }
 
-        private void check(CommitGuard guard) {
+        private void checkGuard(CommitGuard guard) {
             idempotencyRecords().read(guard.key(), reply -> {
                 if (reply instanceof IdempotencyRecords.Resolution.Known(var held)) {
                     if (!guard.expected().equals(held.body())) {
@@ -425,7 +425,7 @@ public final class ProposalRun {
             switch (reply) {
                 case IdempotencyRecords.Resolution.Known(var held) when !deadline.hasPassed() -> {
                     learn(known -> update.apply(held, known));
-                    follow(decide(() -> proposal.proceed(gateway.trustedTime())));
+                    execute(decide(() -> proposal.proceed(gateway.trustedTime())));
                 }
                 case IdempotencyRecords.Resolution.Known _ -> {
                     end(RoundEnd.FAILED);
@@ -440,7 +440,7 @@ public final class ProposalRun {
 
         private void stopWaiting() {
             prepare.cancel();
-            whereabouts.cancel();
+            configurationPoller.cancel();
             if (waitLimit != null) {
                 waitLimit.cancel();
                 waitLimit = null;

@@ -220,7 +220,7 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
             return new Decision.Resolution(new Result.Done(new Applied(found.version(), found.created(), null,
                     OptionalLong.empty(), null)));
         }
-        if (mutation.op().isKeyed() && isForgetful(history, now) && !idempotencyRecords.isSoughtIn(ballot)) {
+        if (mutation.op().isKeyed() && hasDroppedRecentWrite(history, now) && !idempotencyRecords.isSoughtIn(ballot)) {
             return new Decision.FindIdempotencyRecord(mutation.op());
         }
         if (isUntraceable(history)) {
@@ -236,9 +236,9 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (promises.full() && needsFreeSpace()) {
             return new Decision.Full();
         }
-        AppliedOp leaving = history.leaving();
+        AppliedOp leaving = history.nextToEvict();
         if (leaving != null && needsIdempotencyRecord(leaving, now)) {
-            return secure(leaving, current, promises, ballot);
+            return ensureIdempotencyRecord(leaving, current, promises, ballot);
         }
         if (guard != null && !isSameRound(guardedAt, ballot)) {
             return new Decision.CheckGuard(guard);
@@ -287,8 +287,8 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /** Whether the history has dropped a write that may still be retried (protocol.md R19). */
-    private static boolean isForgetful(WriteHistory history, TrustedTime now) {
-        AppliedOp oldest = history.leaving();
+    private static boolean hasDroppedRecentWrite(WriteHistory history, TrustedTime now) {
+        AppliedOp oldest = history.nextToEvict();
         return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isRecent(oldest, now);
     }
 
@@ -301,7 +301,7 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
      * Ensures that a write has an idempotency record before it drops out of the history. Only a chosen write may have
      * one; otherwise a client could receive success for a write that was never applied.
      */
-    private Decision secure(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
+    private Decision ensureIdempotencyRecord(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
         return promises.areChosen(ballot.epoch()) || leaving.op().equals(idempotencyRecords.chosen())
                 ? new Decision.WriteIdempotencyRecord(leaving)
                 : keep(current, promises, ballot, new Result.Chosen(leaving.op()));

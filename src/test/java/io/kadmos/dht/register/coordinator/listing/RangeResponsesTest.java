@@ -64,7 +64,7 @@ class RangeResponsesTest {
     void theResponsesEndAfterADeletedKeyForWhichANodeLeftOutTheRestOfItsFolder() {
         take(listed(row("a/1", tombstone(2)), row("b", VALUE)), A, B);
         take(listed(row("a/1", VALUE), row("b", VALUE)), C);
-        assertThat(responses.merge(10)).isEqualTo(new Merged(List.of(), KeyRange.behind(Key.of("a/1"))));
+        assertThat(responses.merge(10)).isEqualTo(new Merged(List.of(), KeyRange.justAfter(Key.of("a/1"))));
     }
 
     @Test
