@@ -44,7 +44,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void hasNoNumbersOfANodeThatDoesNotRun() {
+    void isEmptyWhenTheNodeIsStopped() {
         Snapshot<Measurements> snapshot = new Snapshot<>(
                 () -> CompletableFuture.failedFuture(new IllegalStateException("stopped")),
                 () -> 0);

@@ -80,7 +80,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void followsAnotherDiskOnlyWhenTheCoordinatorSaysThatItHasIt() {
+    void followsAnotherDiskOnlyWhenTheCoordinatorConfirmsIt() {
         ask(propose(OLD_DISK, NAMES));
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);

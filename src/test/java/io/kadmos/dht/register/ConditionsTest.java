@@ -19,7 +19,7 @@ class ConditionsTest {
     private static final Tags OTHER = new Tags.OneOf(Set.of(version(9)));
 
     @Test
-    void noConditionAlwaysHolds() {
+    void acceptsAnyVersionWithoutConditions() {
         assertThat(Conditions.NONE.hold(ABSENT)).isTrue();
         assertThat(Conditions.NONE.hold(PRESENT)).isTrue();
     }

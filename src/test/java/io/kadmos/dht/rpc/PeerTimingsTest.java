@@ -12,7 +12,7 @@ class PeerTimingsTest {
     private final PeerTimings peers = new PeerTimings();
 
     @Test
-    void forgetsTheOneAskedLeastRecently() {
+    void forgetsTheLeastRecentlyCalledPeer() {
         PeerTiming first = peers.of(id(0));
         for (int i = 1; i <= PeerTimings.MAX_PEERS; i++) {
             peers.of(id(i));

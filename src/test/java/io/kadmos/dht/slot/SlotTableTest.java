@@ -195,7 +195,7 @@ class SlotTableTest {
     }
 
     @Test
-    void whatItLearnedSealsTheOldEpochAlsoAfterAStart() {
+    void aLearnedTransitionKeepsTheOldEpochSealedAfterARestart() {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         table.learn(SLOT, transition(2, SELF, OTHER));
         disk.sync();
@@ -235,7 +235,7 @@ class SlotTableTest {
     }
 
     @Test
-    void doesNotTakeItselfForAloneBeforeTheClusterHasBootstrapped() {
+    void theNumberOfOtherMembersIsUnknownBeforeTheBootstrap() {
         assertThat(table.otherMembers()).isEmpty();
         table.adopt(new BootstrapRecord(List.of(SELF), 1, new SlotSpace(3)));
         assertThat(table.otherMembers()).hasValue(0);
@@ -264,7 +264,7 @@ class SlotTableTest {
     }
 
     @Test
-    void aNodeWithTwoDisksInTheRosterStandsForTheOneWithMoreSlots() {
+    void theRosterUsesTheDiskWithMoreSlotsWhenANodeHasTwo() {
         table.adopt(new BootstrapRecord(List.of(OTHER), 1, new SlotSpace(3)));
         table.learn(SLOT, transition(2, new Member(OTHER.node(), new DiskId(9, 9))));
         assertThat(table.roster().ofNodes().values()).extracting(Roster.Duty::member).containsExactly(OTHER);

@@ -40,7 +40,7 @@ class ClosedTimestampsTest {
     }
 
     @Test
-    void whatWasKeptBeforeAStartIsHandedOverToo() {
+    void handsOverTheClosedTimestampFromBeforeARestart() {
         assertThat(closedTimestamps.handOver()).isEqualTo(ClosedTimestamp.NONE);
         closedTimestamps.keep(NOW, () -> {});
         assertThat(closedTimestamps.handOver()).isEqualTo(new ClosedTimestamp(NOW, 0));
@@ -99,7 +99,7 @@ class ClosedTimestampsTest {
     }
 
     @Test
-    void aClosedTimestampThatBreaksIsNewsAndOneThatComesBackIsNot() {
+    void ignoresABrokenClosedTimestampThatItInheritsAgain() {
         loop.run(FORGET_AFTER);
         closedTimestamps.inherit(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();

@@ -189,7 +189,7 @@ class KeyOrderTest {
     }
 
     @Test
-    void whatChangesWhileTheBuildReadsIsIndexedAsItIsThen() {
+    void indexesTheLatestStateOfARowThatChangesDuringTheBuild() {
         store("deleted", 1, "value");
         store("erased", 1, "value");
         restartWithoutIndex();
@@ -242,7 +242,7 @@ class KeyOrderTest {
     }
 
     @Test
-    void anIndexThatCannotBeReadIsNotTakenForAnEmptyOne() {
+    void anUnreadableIndexIsNotTreatedAsEmpty() {
         disk.unreadable(true);
         List<Optional<KeyListing>> listed = new ArrayList<>();
         rows.keyOrder().list(ALL, 10, KeyOrderTest::slot, listed::add);

@@ -43,7 +43,7 @@ class NodeMetadataTest {
     }
 
     @Test
-    void whatUnconfirmedStartsWriteDoesNotCount() {
+    void doesNotCountTheWritesOfUnconfirmedStarts() {
         assertThat(load().unconfirmedEdits()).isZero();
         NodeMetadata second = load();
         assertThat(second.unconfirmedEdits()).isZero();

@@ -29,7 +29,7 @@ class MergePatchTest {
 
     @ParameterizedTest
     @MethodSource("noJson")
-    void whatIsNoJsonIsNeitherAPatchNorPatched(String text) {
+    void rejectsInvalidJsonAsThePatchAndAsTheValue(String text) {
         assertThatThrownBy(() -> patch(text)).isInstanceOf(Problem.class);
         assertThat(patch("{}").apply(body(text))).isEqualTo(new Next.None(Update.Cause.NOT_JSON));
     }

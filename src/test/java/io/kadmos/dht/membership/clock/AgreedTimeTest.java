@@ -130,7 +130,7 @@ class AgreedTimeTest {
 
     /** Both nodes had the correct time; then one restarts with a different clock. */
     @Test
-    void whatWasAgreedOnStaysWhenAnotherNodeComesWithAnotherTime() {
+    void keepsTheAgreedTimeWhenANodeReportsADifferentTime() {
         check(false);
         report(1, Duration.ZERO, 1);
         report(1, HOURS, 1);

@@ -54,7 +54,7 @@ class RangeClientTest {
     }
 
     @Test
-    void aFolderWhoseFirstKeyTurnsOutToBeGoneIsAskedAboutAgain() {
+    void queriesAFolderAgainWhenItsFirstKeyIsDeleted() {
         list();
         gateway.reply(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B, C);
         gateway.reply(GONE, A, B);

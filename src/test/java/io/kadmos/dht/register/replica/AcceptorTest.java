@@ -59,7 +59,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aRecordBelowTheOneThatIsHeldIsRefused() {
+    void rejectsARecordBelowTheAcceptedBallot() {
         Row holding = SampleRows.holding(SLOT, KEY, record(2, "held"));
         assertThat(Acceptor.accept(holding, record(1, "late"))).isEqualTo(refused(2));
     }

@@ -46,7 +46,7 @@ class KeyChangeServerTest {
     }
 
     @Test
-    void whatAnActiveReplicaStoresCountsAsAccepted() {
+    void aRecordStoredByAnActiveReplicaCountsAsAccepted() {
         store();
         assertThat(next().rows()).extracting(KeyEntry::key).containsExactly(KEY);
         assertThat(reported.getLast().served()).isNull();

@@ -69,7 +69,7 @@ class HeardChangesTest {
     }
 
     @Test
-    void whatOnlyOneMemberReportsIsDecidedWithinASecondThoughAnOlderRecordIsChosenMeanwhile() {
+    void decidesAChangeReportedByOneMemberAlthoughAnOlderRecordIsChosenMeanwhile() {
         StoredRecord older = cluster.value();
         StoredRecord newer = cluster.value();
         accept(cluster.first, newer);

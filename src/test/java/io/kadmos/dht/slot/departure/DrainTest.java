@@ -67,7 +67,7 @@ class DrainTest {
     }
 
     @Test
-    void doesNotEndBeforeItIsReleasedAndSaysByWhom() {
+    void waitsForItsReleaseAndNamesTheAwaitedMembers() {
         cluster.reply(AskRelease.class, _ -> new Response.Disagrees("not yet"));
         drain.begin();
         cluster.pass(BEYOND_TIMEOUT);

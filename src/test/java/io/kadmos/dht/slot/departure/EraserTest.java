@@ -69,7 +69,7 @@ class EraserTest {
     }
 
     @Test
-    void leavesTheRowsOfASlotThatIsKeptByItsTurnAndContinuesToTheNext() {
+    void skipsAQueuedSlotWhoseRowsMustNowBeKept() {
         rows.storeValues(SLOT, 1);
         rows.storeValues(NEXT, 1);
         eraser.erase(new Slot(2));

@@ -94,7 +94,7 @@ class RebalancingTest {
     }
 
     @Test
-    void aStepOfADrainInWhichNoMemberGoesCountsAsDrain() {
+    void aDrainStepThatOnlyAddsAMemberCountsAsDrain() {
         cluster.place(1, List.of(cluster.self));
         cluster.village.enter(cluster.self, NodeState.DRAINING);
         untilProposed();

@@ -97,7 +97,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void hasAVoteInAnEpochOnceItIsActiveInItAndInARecoveryAtOnce() {
+    void anInactiveReplicaVotesOnlyInARecovery() {
         Configuration both = new Configuration(2, List.of(SELF, OTHER));
         table.learn(SLOT, new ConfigurationTransition(new Configuration(1, both.members()), both));
         SlotEpoch second = new SlotEpoch(SLOT, 2);
@@ -109,7 +109,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void aRecoverySealsThoseWithWhomTheSlotContinues() {
+    void aRecoverySealsOnlyTheMembersOfItsDecree() {
         acceptor.accept(
                 new AcceptReconfiguration(List.of(FIRST), new Decree(Decree.recoveryBallot(5, 1), List.of(OTHER))),
                 this::take);

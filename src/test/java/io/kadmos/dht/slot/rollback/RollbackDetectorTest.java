@@ -58,7 +58,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void oneThatDoesNotSayWhatItHasSeenConfirmsNothing() {
+    void aVerifierThatReturnsNoWatermarkDoesNotConfirmTheDisk() {
         begin(SELF, ONE);
         node.reply(ONE, new Response.Disagrees("has another disk by now"));
         node.nextRequests();
@@ -155,7 +155,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void confirmsADiskOnlyAsTheOneThatIsAsked() {
+    void verifiesOnlyRequestsThatNameItsOwnDisk() {
         CompareDisk request = new CompareDisk(SELF.disk(), ONE.disk(), 5);
         assertThat(node.responseTo(ONE, request)).as("before it knows its marks").isEqualTo(new Response.Busy());
         begin(SELF, ONE);
@@ -167,7 +167,7 @@ class RollbackDetectorTest {
 
     /** The disk may have been rolled back to its initial state. */
     @Test
-    void aDiskThatKnowsOfNobodyWaitsForTheInitialMembers() {
+    void aDiskWithoutKnownPeersWaitsForTheInitialMembers() {
         node.trust.trustAsSoleReplica();
         begin(SELF, ONE, TWO);
         assertThat(isTrustedAmong(SELF, ONE)).isFalse();
@@ -222,7 +222,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aDiskThatIsDoubtedInAnotherSlotWaitsForAJoiner() {
+    void aDiskThatIsUnverifiedInAnotherSlotWaitsForAJoiner() {
         begin(SELF, ONE, TWO, member("three", 5));
         node.reply(ONE, SAW_NO_MORE);
         change(0, SELF, ONE);

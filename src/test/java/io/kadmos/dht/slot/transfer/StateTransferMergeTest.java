@@ -64,7 +64,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void whatAllHoldSinceAnOlderEpochSurvives() {
+    void aRowOfAnOlderEpochSurvivesWhenAllSourcesHoldIt() {
         merge.add(A, page(row(FIRST, EPOCH - 1, 9)));
         assertThat(merge.add(C, page(row(FIRST, EPOCH - 1, 9)))).map(Merged::winners).get().asInstanceOf(LIST)
                 .hasSize(1);
@@ -121,7 +121,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void whatIsCorruptAtOneActiveMemberIsTakenFromAnother() {
+    void aRowThatIsCorruptAtOneActiveMemberComesFromAnother() {
         assertThat(merge.add(A,
                 new StateTransferPage(true, List.of(row(SECOND, EPOCH, 1)), List.of(FIRST), false,
                         ClosedTimestamp.NONE)))
@@ -143,7 +143,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void whatNobodyCanReadStaysCorruptUnlessAMemberIsNew() {
+    void aRowThatIsCorruptEverywhereStaysCorruptUnlessAMemberIsNew() {
         StateTransferPage page = corrupt(FIRST, row(SECOND, EPOCH, 1));
         StateTransferMerge stuck = stuck(page, page, page);
         assertThat(stuck.keepingCorruption(List.of(A, B)))

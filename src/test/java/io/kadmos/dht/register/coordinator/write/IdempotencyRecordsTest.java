@@ -93,7 +93,7 @@ class IdempotencyRecordsTest {
     }
 
     @Test
-    void aWriteThatWasTakenForANewOneHasANewIdempotencyRecord() {
+    void replacesTheIdempotencyRecordWhenAnOperationIsAppliedAgain() {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
         ReplicaValue old = held(
@@ -116,7 +116,7 @@ class IdempotencyRecordsTest {
     }
 
     @Test
-    void anIdempotentWriteLooksForItsIdempotencyRecordInEachRoundOverARecordThatHasForgottenWrites() {
+    void readsTheIdempotencyRecordInEachRoundOnceTheHistoryHasDroppedWrites() {
         Write write = write(new Mutation(KEYED, Conditions.NONE, new Effect.Put(body("new"), null)));
         Promises full = promises(held(record(WriteHistory.REMEMBERED, "nothing forgotten")));
         assertThat(write.decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);

@@ -176,7 +176,7 @@ class OperationTest {
     }
 
     @Test
-    void whatIsChosenLaterReportsNothingOfAWriteThatItHoldsOrMayHaveForgotten() {
+    void aWriteStaysSentWhenALaterChosenRecordContainsItOrMayHaveDroppedIt() {
         Write operation = write(put("new", Conditions.NONE));
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         operation.learnChosen(held(behind(own, 3).at(ballot(101))));
@@ -258,7 +258,7 @@ class OperationTest {
     }
 
     @Test
-    void whatIsAbsentInThisEpochBeatsAStragglerOfAnOlderOne() {
+    void anAbsentRowOutranksAStragglerOfAnOlderEpoch() {
         Ballot older = new Ballot(EPOCH - 1, BALLOT.hlc(), 7);
         ReplicaValue straggler = held(record(older, 1, "straggler", RecordHeader.NEVER));
         Propose propose = propose(new IdentityRound(), straggler, ReplicaValue.NOTHING);
