@@ -81,7 +81,8 @@ public final class Channel {
         this.transport = transport;
         this.events = events;
         this.cipher = new DatagramCipher(credentials, settings.wireVersions(), random, settings.ciphers());
-        this.outboxes = new Outboxes(settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES, loop, this::sendOutbox);
+        this.outboxes = new Outboxes(settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES, loop,
+                this::sendOutbox);
         this.outbound = new OutboundMessages(settings, outboxes, random);
         this.inbound = new InboundMessages(settings);
         this.alarm = new Alarm(loop, this::wake);

@@ -59,7 +59,8 @@ final class Handshake {
         this.context = context;
         this.settings = settings;
         this.results = results;
-        this.conflictResolver = new IdentityConflictResolver(book, context, introduction, settings, results, this::initiate);
+        this.conflictResolver = new IdentityConflictResolver(book, context, introduction, settings, results,
+                this::initiate);
         this.versions = new VersionCheck(book, context.metadata());
     }
 

@@ -156,7 +156,8 @@ final class Liveness {
         }
         return peer.isSuspect()
                 ? haveElapsed(SUSPECT_INTERVALS, pingState.lastAsked)
-                : hasMissedLastPing(peer) || haveElapsed(1, peer.lastHeard().uptime()) || haveElapsed(heardIntervals, pingState.lastAsked);
+                : hasMissedLastPing(peer) || haveElapsed(1, peer.lastHeard().uptime())
+                        || haveElapsed(heardIntervals, pingState.lastAsked);
     }
 
     private boolean haveElapsed(int intervals, Duration since) {
@@ -178,7 +179,9 @@ final class Liveness {
 
     private boolean recordPingResult(Contact contact, CallResult result) {
         book.peer(contact.id()).filter(peer -> peer.contact().equals(contact)).map(this::pingState)
-                .ifPresent(pingState -> pingState.timedOut = result instanceof CallResult.TimedOut ? pingState.timedOut + 1 : 0);
+                .ifPresent(pingState -> pingState.timedOut = result instanceof CallResult.TimedOut
+                        ? pingState.timedOut + 1
+                        : 0);
         if (result instanceof CallResult.Responded(Response.Pong pong, Duration roundTrip)) {
             heard(contact.id());
             book.peer(contact.id())

@@ -14,7 +14,8 @@ import io.kadmos.dht.membership.peer.Peer;
  *
  * @param heard receives each contact that responded
  */
-record LookupFindings(AddressBook book, RoutingTable table, Handshake handshake, Liveness liveness, Consumer<Contact> heard)
+record LookupFindings(AddressBook book, RoutingTable table, Handshake handshake, Liveness liveness,
+        Consumer<Contact> heard)
         implements
             LookupObserver {
 

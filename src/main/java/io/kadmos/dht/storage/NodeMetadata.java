@@ -87,7 +87,8 @@ public final class NodeMetadata {
                 unconfirmed = disk.durableEdits();
             }
             disk.write(List.of(metadataEdit(INCARNATION, MetadataFormat.number(incarnation)),
-                    metadataEdit(UNCONFIRMED, MetadataFormat.number(unconfirmed))), () -> loaded.accept(Optional.empty()));
+                    metadataEdit(UNCONFIRMED, MetadataFormat.number(unconfirmed))),
+                    () -> loaded.accept(Optional.empty()));
         });
     }
 

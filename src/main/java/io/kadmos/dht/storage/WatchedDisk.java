@@ -182,7 +182,9 @@ public final class WatchedDisk implements Disk {
         if (isOverdue()) {
             return Health.HANGING;
         }
-        return unreadable.hasOneSince(seconds - readErrorToleranceSeconds) ? Health.PERSISTENT_READ_ERRORS : Health.HEALTHY;
+        return unreadable.hasOneSince(seconds - readErrorToleranceSeconds)
+                ? Health.PERSISTENT_READ_ERRORS
+                : Health.HEALTHY;
     }
 
     private boolean isOverdue() {

@@ -83,7 +83,8 @@ public final class CorruptionRepair {
                 .flatMap(state -> Stream.concat(Stream.of(state.current()),
                         Stream.ofNullable(state.transition().previous())))
                 .flatMap(configuration -> configuration.members().stream()).distinct()
-                .filter(member -> !member.equals(replica.self()) && gateway.members().isLikelyToRespond(member)).toList()
+                .filter(member -> !member.equals(replica.self()) && gateway.members().isLikelyToRespond(member))
+                .toList()
                 .iterator();
         replica.rows().load(slot, key, row -> fetchValue(row, sources));
     }

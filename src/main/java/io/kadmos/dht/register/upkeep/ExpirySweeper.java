@@ -129,7 +129,8 @@ public final class ExpirySweeper {
     /** Without a quorum, the value would block its page until the call times out. */
     private boolean hasQuorum(Expiry expiry) {
         return table.configuration(expiry.slot())
-                .map(members -> Votes.cast(members, registers.gateway().members()::isLikelyToRespond).isWon()).orElse(true);
+                .map(members -> Votes.cast(members, registers.gateway().members()::isLikelyToRespond).isWon())
+                .orElse(true);
     }
 
     private List<Member> members(Expiry expiry) {

@@ -301,7 +301,8 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
      * Ensures that a write has an idempotency record before it drops out of the history. Only a chosen write may have
      * one; otherwise a client could receive success for a write that was never applied.
      */
-    private Decision ensureIdempotencyRecord(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
+    private Decision ensureIdempotencyRecord(AppliedOp leaving, ReplicaValue current, Promises promises,
+            Ballot ballot) {
         return promises.areChosen(ballot.epoch()) || leaving.op().equals(idempotencyRecords.chosen())
                 ? new Decision.WriteIdempotencyRecord(leaving)
                 : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
