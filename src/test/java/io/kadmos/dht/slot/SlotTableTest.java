@@ -1,7 +1,6 @@
 package io.kadmos.dht.slot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,6 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.runtime.FakeLoop;
-import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -40,9 +38,9 @@ import io.kadmos.dht.storage.StorageException;
 
 class SlotTableTest {
 
-    private static final Member SELF = new Member(Id.ofNode("c", "self"), new DiskId(1, 1));
-    private static final Member OTHER = new Member(Id.ofNode("c", "other"), new DiskId(2, 2));
-    private static final Slot SLOT = new Slot(7);
+    static final Member SELF = new Member(Id.ofNode("c", "self"), new DiskId(1, 1));
+    static final Member OTHER = new Member(Id.ofNode("c", "other"), new DiskId(2, 2));
+    static final Slot SLOT = new Slot(7);
 
     private final ManualDisk disk = new ManualDisk();
     private final SlotTable table = tableOn(disk);
@@ -158,7 +156,7 @@ class SlotTableTest {
         table.learn(SLOT, transition(3, SELF, OTHER));
         disk.sync();
         assertThat(table.state(SLOT).map(SlotState::isActive)).contains(false);
-        assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
+        assertThat(reloaded(disk).state(SLOT)).isEqualTo(table.state(SLOT));
     }
 
     @Test
@@ -172,8 +170,8 @@ class SlotTableTest {
         table.learn(SLOT, third);
         disk.reply();
         disk.sync();
-        assertThat(reloaded().state(SLOT).map(SlotState::transition)).contains(third);
-        assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
+        assertThat(reloaded(disk).state(SLOT).map(SlotState::transition)).contains(third);
+        assertThat(reloaded(disk).state(SLOT)).isEqualTo(table.state(SLOT));
         assertThat(table.isActivating(SLOT)).isFalse();
     }
 
@@ -191,7 +189,7 @@ class SlotTableTest {
         (whileRowsAreLoading ? List.of(recover, disk::reply) : List.of(disk::reply, recover)).forEach(Runnable::run);
         disk.sync();
         assertThat(table.state(SLOT).map(SlotState::replica)).contains(ReplicaState.SEALED);
-        assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
+        assertThat(reloaded(disk).state(SLOT)).isEqualTo(table.state(SLOT));
     }
 
     @Test
@@ -199,7 +197,7 @@ class SlotTableTest {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         table.learn(SLOT, transition(2, SELF, OTHER));
         disk.sync();
-        SlotState state = reloaded().state(SLOT).orElseThrow();
+        SlotState state = reloaded(disk).state(SLOT).orElseThrow();
         assertThat(state.replica()).isEqualTo(ReplicaState.SEALED);
         assertThat(state.replicaEpoch()).isEqualTo(1);
         assertThat(state.current().epoch()).isEqualTo(2);
@@ -284,103 +282,7 @@ class SlotTableTest {
         });
     }
 
-    @Test
-    void loweringTheEpochIsFatalAndChangesNothing() {
-        SlotState first = adopted();
-        table.learn(SLOT, transition(2, SELF));
-
-        assertThatThrownBy(() -> replace(first)).isInstanceOf(InvariantError.class)
-                .hasMessage("slot 7: the epoch would fall from 2 to 1");
-        disk.sync();
-        assertThat(reloaded().configuration(SLOT)).contains(transition(2, SELF).current());
-    }
-
-    @Test
-    void loweringTheReconfigurationPromiseIsFatal() {
-        SlotState first = adopted();
-        replace(first.promising(Ballot.ceiling(1, 2)));
-
-        assertThatThrownBy(() -> replace(first.promising(Ballot.ceiling(1, 1)))).isInstanceOf(InvariantError.class)
-                .hasMessageContaining("reconfiguration ballot would fall");
-    }
-
-    @Test
-    void writingToOrReopeningASealedReplicaIsFatal() {
-        SlotState first = adopted();
-        table.checkWritable(SLOT, 1);
-        replace(first.accepting(new Decree(Ballot.ceiling(1, 1), List.of(OTHER))));
-
-        assertThatThrownBy(() -> table.checkWritable(SLOT, 1)).isInstanceOf(InvariantError.class)
-                .hasMessageContaining("SEALED in epoch 1");
-        assertThatThrownBy(() -> replace(first)).isInstanceOf(InvariantError.class)
-                .hasMessageContaining("sealed epoch 1 would serve again");
-    }
-
-    @Test
-    void activatingAReplicaOfANonMemberIsFatalAndChangesNothing() {
-        adopted();
-        ConfigurationTransition second = transition(2, OTHER);
-        table.learn(SLOT, second);
-
-        assertThatThrownBy(() -> table.activate(SLOT, second, Set.of(), () -> {})).isInstanceOf(InvariantError.class)
-                .hasMessage("slot 7: a node that is not a member would serve epoch 2");
-        disk.sync();
-        assertThat(reloaded().state(SLOT).map(SlotState::replica)).contains(ReplicaState.SEALED);
-    }
-
-    @Test
-    void activatingAnActiveReplicaIsFatal() {
-        SlotState first = adopted();
-
-        assertThatThrownBy(() -> table.activate(SLOT, first.transition(), Set.of(), () -> {}))
-                .isInstanceOf(InvariantError.class).hasMessageContaining("would replace the rows that serve epoch 1");
-    }
-
-    @Test
-    void servingANewEpochWithoutAnActivationIsFatal() {
-        SlotState next = adopted().learning(transition(2, SELF));
-
-        assertThatThrownBy(() -> replace(next.activated())).isInstanceOf(InvariantError.class)
-                .hasMessage("slot 7: epoch 2 would serve without a state transfer");
-    }
-
-    @Test
-    void stayingActiveInAnEpochThatHasEndedIsFatal() {
-        adopted();
-
-        assertThatThrownBy(() -> replace(new SlotState(transition(2, SELF), ReplicaState.ACTIVE, 1, null, null)))
-                .isInstanceOf(InvariantError.class).hasMessage("slot 7: epoch 1 would serve after epoch 2 is known");
-    }
-
-    @Test
-    void changingTheMembersWithinAnEpochIsFatal() {
-        adopted();
-
-        assertThatThrownBy(() -> replace(SlotState.first(new Configuration(1, List.of(SELF)), SELF)))
-                .isInstanceOf(InvariantError.class).hasMessage("slot 7: the members of epoch 1 would change");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void retiringBeforeTheNextEpochIsKnownIsFatal(boolean sealed) {
-        SlotState first = adopted();
-        SlotState state = sealed ? first.accepting(new Decree(Ballot.ceiling(1, 1), List.of(OTHER))) : first;
-        replace(state);
-
-        assertThatThrownBy(() -> replace(state.retired())).isInstanceOf(InvariantError.class)
-                .hasMessage("slot 7: the replica of epoch 1 would retire before the next epoch is known");
-    }
-
-    private SlotState adopted() {
-        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        return table.state(SLOT).orElseThrow();
-    }
-
-    private void replace(SlotState state) {
-        table.replace(Map.of(SLOT, state), () -> {});
-    }
-
-    private SlotTable reloaded() {
+    static SlotTable reloaded(ManualDisk disk) {
         SlotTable again = tableOn(disk);
         List<Optional<StorageException>> ended = new ArrayList<>();
         again.load(ended::add);
@@ -389,7 +291,7 @@ class SlotTableTest {
         return again;
     }
 
-    private static SlotTable tableOn(ManualDisk disk) {
+    static SlotTable tableOn(ManualDisk disk) {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, new FakeLoop());
         return new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
@@ -403,7 +305,7 @@ class SlotTableTest {
         return trust;
     }
 
-    private static ConfigurationTransition transition(int epoch, Member... members) {
+    static ConfigurationTransition transition(int epoch, Member... members) {
         return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF, OTHER)),
                 new Configuration(epoch, List.of(members)));
     }
