@@ -45,8 +45,8 @@ final class ArchitectureTest {
     private static final String DHT = "io.kadmos.dht..";
     private static final String MACHINE = "io.kadmos.platform..";
 
-    /** The permitted imports between packages, read from the table in architecture.md. */
-    private static final List<Row> TABLE = Row.read(Path.of("docs/internals/architecture.md"));
+    /** The permitted imports between packages, read from the table in dependencies.md. */
+    private static final List<Row> TABLE = Row.read(Path.of("docs/internals/dependencies.md"));
 
     /** Methods that read the clock, generate random numbers or leave the event loop, by class and method name. */
     private static final Pattern AMBIENT = Pattern.compile(String.join("|",
