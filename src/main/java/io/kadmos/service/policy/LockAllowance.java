@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
 
 import io.kadmos.dht.id.Key;
@@ -14,6 +15,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
@@ -57,8 +59,12 @@ final class LockAllowance {
         }
         Ledger ledger = ledgers.computeIfAbsent(policy.prefix(), _ -> new Ledger());
         Grant grant = new Grant(write.key(), Quotas.size(write.key(), lock));
-        if (grant.bytes > BYTES || !(ledger.tryAdd(grant) || addAfterCheck(ledger, grant, write.requester()))) {
-            return withoutGrowth(policy, write, acquisition);
+        if (!ledger.tryAdd(grant)) { // a renewal must not wait for the check
+            WriteOutcome outcome = withoutGrowth(policy, write, acquisition);
+            if (!(outcome instanceof Refused(CheckedUpdate.Violation _)) || grant.bytes > BYTES
+                    || !addAfterCheck(ledger, grant, write.requester())) {
+                return outcome;
+            }
         }
         boolean mayBeNew = true;
         try {
@@ -90,12 +96,19 @@ final class LockAllowance {
                 .with("prefix", policy.prefix()).with("limit", policy.limitBytes());
     }
 
-    /** Locks also expire, and are released through other nodes, so a full ledger is compared with the store. */
+    /**
+     * Locks also expire, and are released through other nodes, so a full ledger is compared with the store. Requests
+     * that have waited for the same check share the next one.
+     */
     private boolean addAfterCheck(Ledger ledger, Grant grant, Requester requester) {
         Requester reader = requester.detached(requester.trace());
-        synchronized (ledger.checking) {
+        long checksBefore = ledger.checks.get();
+        synchronized (ledger.checks) {
             if (ledger.tryAdd(grant)) {
                 return true;
+            }
+            if (!ledger.checks.compareAndSet(checksBefore, checksBefore + 1)) {
+                return false;
             }
             ledger.granted().stream()
                     .gather(Gatherers.mapConcurrent(CONCURRENT_READS, each -> Optional.of(each)
@@ -127,7 +140,8 @@ final class LockAllowance {
     /** The locks of one prefix that this node has granted, or is acquiring. */
     private static final class Ledger {
 
-        private final Object checking = new Object();
+        /** How many checks have begun; also their lock. */
+        private final AtomicLong checks = new AtomicLong();
         private final Map<Key, Grant> granted = new HashMap<>();
         private long bytes;
 
