@@ -25,6 +25,7 @@ import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.service.ClusterService;
 import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.value.ContentTypes;
 
 /** Tests that the policies hold on every route of a node. */
 final class PolicyIT {
@@ -190,6 +191,17 @@ final class PolicyIT {
         node.send("UNLOCK", "/kv/" + prefix + 0, "");
         assertThat(lock.apply(2)).isEqualTo(200);
         Stream.of("1", "2", "small").forEach(name -> node.send("UNLOCK", "/kv/" + prefix + name, ""));
+    }
+
+    /** Version 0.4.0 removes only the cache mark when it copies an entry, and stored white space before a mark. */
+    @Test
+    void everyStoredContentTypeCanBeRestored() {
+        assertThat(Marks.ofCacheEntry("a/b", true).replace(Marks.CACHE, "")).matches(ContentTypes::isValid);
+        node.put("/kv/typed", "1", "Content-Type: text/plain " + Marks.LOCK);
+        String backup = node.get("/cluster/export?prefix=typed").body();
+        assertThat(backup).contains("\"text/plain\"");
+        assertThat(node.send("POST", "/cluster/import", backup.replace("text/plain", "text/plain ")).statusCode())
+                .isEqualTo(200);
     }
 
     @Test

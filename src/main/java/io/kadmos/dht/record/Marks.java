@@ -16,10 +16,10 @@ public final class Marks {
     public static final String CACHE = ";kadmos-cache=1";
 
     /**
-     * The form of {@link #CACHE} for an entry whose writer chose the TTL. Versions that do not know it still evict the
-     * entry, and HTTP ignores the space that they leave at the end of the content type.
+     * The form of {@link #CACHE} for an entry whose writer chose the TTL: an empty parameter comes first. Versions that
+     * do not know it still evict the entry, and what they leave of its content type is a valid media type.
      */
-    private static final String CACHE_WITH_OWN_TTL = " " + CACHE;
+    private static final String CACHE_WITH_OWN_TTL = "; " + CACHE;
     private static final String FILE_TIME = ";kadmos-mtime=";
     private static final Pattern SECONDS = Pattern.compile("-?[0-9]{1,11}");
 
@@ -77,7 +77,7 @@ public final class Marks {
     /** The content type without any mark, so that a client cannot set one. */
     public static String removeAll(String type) {
         String rest = without(LOCK, visible(type));
-        return rest.length() == type.length() ? type : removeAll(rest);
+        return rest.length() == type.length() ? type : removeAll(rest.stripTrailing());
     }
 
     private static String without(String mark, String type) {

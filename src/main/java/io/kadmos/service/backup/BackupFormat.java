@@ -184,7 +184,8 @@ public record BackupFormat(KeyNames keys, int maxValueBytes) {
     private BackupLine entry(Json members) {
         // Version 0.1.0 exports an encoding that a later version stored as part of the type, after this separator.
         String[] label = text(members, "contentType").split("\\x1f", 2);
-        String contentType = label[0];
+        // Up to version 0.4.0, a client could store white space at the end, by sending it before a mark.
+        String contentType = ContentTypes.isValid(label[0]) ? label[0] : label[0].stripTrailing();
         String embeddedEncoding = label.length > 1 ? label[1] : Body.NOT_ENCODED;
         if (!ContentTypes.isValid(contentType)) {
             throw bad("\"contentType\" must be a media type");
