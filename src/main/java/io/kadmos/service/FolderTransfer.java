@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.access.Action;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.format.KeyNames;
@@ -20,7 +19,9 @@ import io.kadmos.service.CopyService.Transfer;
 import io.kadmos.service.FolderService.Result;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.policy.Policy;
 import io.kadmos.service.value.FolderMarker;
+import io.kadmos.service.value.FolderMarker.Role;
 
 /**
  * One COPY or MOVE of a folder. Not thread-safe; blocks.
@@ -28,9 +29,10 @@ import io.kadmos.service.value.FolderMarker;
  * <p>
  * RFC 4918 replaces a destination by deleting it first. Two crossing moves would then lose both folders, and the retry
  * of an interrupted move would delete the half that has arrived. A transfer therefore deletes last, and only keys that
- * are proved to be older than its first attempt. Until its end, the destination's {@link FolderMarker} names the
- * source. Every write of that marker is conditional, so one transfer at a time owns a destination. While a move is
- * unfinished, its files are under two names: a transfer between these two merges them, and no other may replace them.
+ * are proved to be older than its first attempt. Until its end, a {@link FolderMarker} on the destination,
+ * and for a move also on the source, names the other folder. Every write of a marker is conditional, so one transfer
+ * at a time owns a folder. While a move is unfinished, its files are under two names: a transfer between these two
+ * merges them, and no other may replace them.
  */
 final class FolderTransfer {
 
@@ -44,7 +46,8 @@ final class FolderTransfer {
     private final Key destination;
     private final FolderWalk walk;
     private final UnfinishedTransfers unfinished;
-    private Optional<Version> markerVersion = Optional.empty();
+    private final OwnedMarker ofDestination;
+    private final OwnedMarker ofSource;
     private volatile boolean hasSubfolderMarkers;
 
     private enum Mode {
@@ -58,6 +61,7 @@ final class FolderTransfer {
         REVERSE
     }
 
+    /** Reads both markers. @throws Problem if the transfer is not allowed, or has no source */
     FolderTransfer(FolderService folders, Requester requester, Transfer transfer, boolean withMembers) {
         this.folders = folders;
         this.requester = requester;
@@ -67,20 +71,20 @@ final class FolderTransfer {
         this.destination = transfer.destination();
         this.walk = new FolderWalk(folders.values(), requester);
         this.unfinished = new UnfinishedTransfers(folders, requester, walk, transfer);
-    }
-
-    Result run(Optional<Found> replacedFile) throws IOException {
         transfer.authorize(requester.principal());
         requester.principal().require(Action.READ, destination);
         // In this order, because an earlier attempt removes its source first and clears the marker afterwards.
-        Optional<Found> marker = folders.find(requester, destination);
+        this.ofDestination = new OwnedMarker(folders, requester, Action.PUT, destination, transfer.movedFrom());
         if (!folders.exists(requester, source)) {
             throw Outcomes.notFound(Consistency.LINEARIZABLE);
         }
-        Optional<Found> ofSource = folders.find(requester, source);
-        Mode mode = plan(marker, ofSource);
-        markerVersion = marker.map(Found::version);
-        Version since = begin(mode, marker);
+        this.ofSource = new OwnedMarker(folders, requester, Action.DELETE, source, null);
+    }
+
+    Result run(Optional<Found> replacedFile) throws IOException {
+        Mode mode = plan();
+        Version since = takeDestination(mode);
+        walk.then(source, this::takeSource);
         if (withMembers) {
             walk.forEach(source, CONCURRENT_COPIES, entry -> transferFile(entry, mode));
         }
@@ -90,29 +94,33 @@ final class FolderTransfer {
         if (since != null) {
             walk.then(destination, () -> deleteOlderThan(since));
         }
-        if (walk.hasFailedWithoutChange() && marker.flatMap(UnfinishedTransfers::stateOf).isEmpty()) {
-            walk.always(destination, () -> mark(marker.map(old -> Marks.ofCopy(old.contentType())).orElse(null)));
+        if (walk.hasFailedWithoutChange() && !isResumed()) {
+            walk.always(destination, this::restoreMarkers);
         }
-        walk.then(destination, () -> finish(mode, ofSource));
+        walk.then(destination, () -> finish(mode));
         replacedFile.ifPresent(file -> walk.then(file.key(), () -> folders.deleteIfUnchanged(requester, file)));
         return walk.result();
     }
 
+    private boolean isResumed() {
+        return ofDestination.state().filter(state -> state.is(Role.MOVE_DESTINATION, source)).isPresent();
+    }
+
     /** Changes nothing. @throws Problem if the transfer is refused */
-    private Mode plan(Optional<Found> marker, Optional<Found> ofSource) {
+    private Mode plan() {
+        Optional<Found> marker = ofDestination.original();
         boolean hasMembers = folders.hasMembers(requester, destination);
         if (!transfer.overwrites() && (hasMembers || marker.isPresent())) {
             throw CopyService.destinationExists();
         }
-        if (Stream.of(marker, ofSource).flatMap(Optional::stream).anyMatch(each -> each.bytes() > 0)) {
+        if (Stream.of(marker, ofSource.original()).flatMap(Optional::stream).anyMatch(each -> each.bytes() > 0)) {
             throw new Problem(Kind.FOLDER_CONFLICT, "the key with the folder's own name has a value; move or delete"
                     + " that key under /kv/ first");
         }
-        Optional<FolderMarker> move = marker.flatMap(UnfinishedTransfers::stateOf).filter(FolderMarker::isMove);
-        if (move.filter(each -> !each.isFrom(source)).isPresent()) {
+        if (!isResumed() && ofDestination.state().filter(state -> state.role() == Role.MOVE_DESTINATION).isPresent()) {
             throw conflictWith(destination.text());
         }
-        if (!hasMembers && move.isEmpty()) {
+        if (!hasMembers && !isResumed()) {
             return Mode.CREATE;
         }
         if (hasMembers) {
@@ -133,45 +141,66 @@ final class FolderTransfer {
     }
 
     private static Problem conflictWith(String folder) {
-        return new Problem(Kind.FOLDER_CONFLICT, "a MOVE to " + folder + " is running or incomplete, and this request"
-                + " could replace some of its files; repeat that MOVE, move the folder back, or delete the key "
-                + folder
-                + " under /kv/ to keep the files where they are");
+        return new Problem(Kind.FOLDER_CONFLICT, "a MOVE from or to " + folder + " is running or incomplete, and this"
+                + " request could replace some of its files; repeat that MOVE, move its destination back, or delete the"
+                + " key " + folder + " under /kv/ to keep the files where they are");
     }
 
-    /** Takes the destination. Returns the version below which its keys are to be deleted, or null. */
-    private @Nullable Version begin(Mode mode, Optional<Found> marker) throws IOException {
-        FolderMarker state = FolderMarker.of(source, transfer.isMove());
-        Version first;
-        try {
-            first = mark(state.contentType());
-        } catch (Problem problem) {
-            throw problem.kind() == Kind.PRECONDITION_FAILED ? lostDestination() : problem;
+    /** Returns the version below which the destination's keys are to be deleted, or null. */
+    private @Nullable Version takeDestination(Mode mode) throws IOException {
+        Version earlier = isResumed() ? ofDestination.version().orElseThrow() : null;
+        Version proven = earlier != null && mode == Mode.CONTINUE
+                ? ofDestination.state().orElseThrow().provenSince(earlier)
+                : null;
+        // Version 0.4.0 resumes a move by deleting what is older than the marker, so the marker must not pass a file.
+        if (earlier != null && walk.find(destination, entry -> entry.version().compareTo(earlier) > 0).isPresent()) {
+            return proven;
         }
-        Version since = switch (mode) {
-            case CREATE, REVERSE -> null;
-            case REPLACE -> first;
-            case CONTINUE -> marker.flatMap(UnfinishedTransfers::stateOf).filter(FolderMarker::isMove)
-                    .map(earlier -> earlier.provenSince(marker.orElseThrow().version())).orElse(null);
-        };
+        FolderMarker state = FolderMarker.of(transfer.isMove() ? Role.MOVE_DESTINATION : Role.COPY_DESTINATION, source);
+        Version first = take(ofDestination, state);
+        Version since = mode == Mode.REPLACE ? first : proven;
         if (since != null && transfer.isMove()) {
-            walk.then(destination, () -> mark(state.replacingOlderThan(since, first).contentType()));
+            walk.then(destination, () -> take(ofDestination, state.replacingOlderThan(since, first)));
         }
         return since;
     }
 
-    private Problem lostDestination() {
-        return transfer.overwrites()
-                ? new Problem(Kind.FOLDER_CONFLICT, "another request has changed the destination meanwhile")
-                : CopyService.destinationExists();
+    /** A source that is half of another move is protected already, and nothing can replace a history. */
+    private void takeSource() throws IOException {
+        Policy policy = folders.policies().policies().of(source);
+        if (transfer.isMove() && ofSource.state().filter(FolderMarker::isOfMove).isEmpty()
+                && (policy == null || !policy.isArchive())) {
+            var _ = take(ofSource, FolderMarker.of(Role.MOVE_SOURCE, destination));
+        }
     }
 
-    /** Writes the destination's marker if nobody else has, or deletes it if the type is null. */
-    private Version mark(@Nullable String type) throws IOException {
-        Version version = folders.values().mark(requester, destination, type,
-                WriteOptions.ifUnchanged(markerVersion).withMovedFrom(transfer.movedFrom())).applied().version();
-        markerVersion = Optional.of(version);
-        return version;
+    private Version take(OwnedMarker marker, FolderMarker state) throws IOException {
+        try {
+            return marker.write(state.contentType());
+        } catch (Problem problem) {
+            if (problem.kind() != Kind.PRECONDITION_FAILED) {
+                throw problem;
+            }
+            throw transfer.overwrites() || state.role() == Role.MOVE_SOURCE
+                    ? changedMeanwhile()
+                    : CopyService.destinationExists();
+        }
+    }
+
+    private static Problem changedMeanwhile() {
+        return new Problem(Kind.FOLDER_CONFLICT, "another request has changed one of the two folders meanwhile");
+    }
+
+    /** The destination comes first: if a repetition of this move has taken it, the source belongs to that one too. */
+    private void restoreMarkers() throws IOException {
+        if (ownsDestination()) {
+            ofDestination.restore();
+            ofSource.restore();
+        }
+    }
+
+    private boolean ownsDestination() {
+        return folders.find(requester, destination).map(Found::version).equals(ofDestination.version());
     }
 
     private boolean transferFile(Found entry, Mode mode) throws IOException {
@@ -188,15 +217,25 @@ final class FolderTransfer {
         }
     }
 
-    /** A subfolder that exists in the destination needs no second marker. */
+    /**
+     * A subfolder that exists in the destination needs no second marker. The state of another transfer moves with its
+     * folder, unless this move completes that transfer. A copy belongs to no transfer.
+     */
     private boolean transferMarker(Found entry, Mode mode) throws IOException {
+        Key target = renamed(entry, source, destination);
+        Optional<FolderMarker> state = UnfinishedTransfers.stateOf(entry);
         try {
-            return transferKey(entry, mode == Mode.REPLACE || (mode == Mode.CONTINUE && transfer.overwrites()));
-        } catch (Problem problem) {
-            if (problem.kind() != Kind.PRECONDITION_FAILED && problem.kind() != Kind.WRITE_ONCE) {
-                throw problem;
+            if (state.isEmpty() || (transfer.isMove() && !state.get().is(state.get().role(), target))) {
+                return transferKey(entry, mode == Mode.REPLACE || (mode == Mode.CONTINUE && transfer.overwrites()));
             }
-            if (folders.find(requester, renamed(entry, source, destination)).filter(FolderWalk::isMarker).isEmpty()) {
+            Optional<Found> present = folders.find(requester, target).filter(FolderWalk::isMarker);
+            var _ = folders.values().mark(requester, Action.PUT, target, FolderMarker.TYPE, WriteOptions
+                    .ifUnchanged(present.filter(_ -> transfer.overwrites()).map(Found::version))
+                    .withMovedFrom(transfer.movedFrom()));
+            return !transfer.isMove() || folders.deleteIfUnchanged(requester, entry);
+        } catch (Problem problem) {
+            if ((problem.kind() != Kind.PRECONDITION_FAILED && problem.kind() != Kind.WRITE_ONCE)
+                    || folders.find(requester, target).filter(FolderWalk::isMarker).isEmpty()) {
                 throw problem;
             }
             return transfer.isMove() && folders.deleteIfUnchanged(requester, entry);
@@ -212,8 +251,8 @@ final class FolderTransfer {
 
     /** Looks at the markers again, because another move may have begun since the plan. */
     private void deleteOlderThan(Version since) {
-        if (!folders.find(requester, destination).map(Found::version).equals(markerVersion)) {
-            throw lostDestination();
+        if (!ownsDestination()) {
+            throw changedMeanwhile();
         }
         if (!since.isDated() || unfinished.overlappingMove().isPresent()) {
             return;
@@ -234,14 +273,13 @@ final class FolderTransfer {
                 && folders.find(requester, Key.of(name)).isPresent();
     }
 
-    /** If the source was half of an unfinished move, the destination is that half now. */
-    private void finish(Mode mode, Optional<Found> ofSource) throws IOException {
-        Optional<Found> moved = ofSource.filter(_ -> transfer.isMove());
-        if (moved.isEmpty() || folders.deleteIfUnchanged(requester, moved.get())) {
-            var _ = mark(moved.flatMap(UnfinishedTransfers::stateOf)
-                    .filter(other -> other.isMove() && mode != Mode.REVERSE && !other.isFrom(destination))
-                    .map(other -> new FolderMarker(other.source(), true, null, 0).contentType())
-                    .orElse(FolderMarker.TYPE));
+    /** If the source was half of another unfinished move, the destination is that half now. */
+    private void finish(Mode mode) throws IOException {
+        if (!transfer.isMove() || ofSource.delete()) {
+            var _ = ofDestination.write(ofSource.state()
+                    .filter(other -> transfer.isMove() && other.isOfMove() && mode != Mode.REVERSE
+                            && !other.is(other.role(), destination))
+                    .map(other -> other.withoutAge().contentType()).orElse(FolderMarker.TYPE));
         }
     }
 

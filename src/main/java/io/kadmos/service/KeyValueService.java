@@ -95,11 +95,16 @@ public final class KeyValueService {
                 new Write(requester.whileAllowed(Action.DELETE, key), key, "DELETE", options, new Write.Delete())));
     }
 
-    /** Writes the marker of a folder with this content type, or without one removes a marker that it has written. */
-    Written mark(Requester requester, Key folder, @Nullable String type, WriteOptions options) throws IOException {
-        Write write = new Write(requester.whileAllowed(Action.PUT, folder), folder, Write.MARKER, options,
+    /**
+     * Writes the marker of a folder with this content type, or without one removes it.
+     *
+     * @param action what the client is doing to the folder's keys
+     */
+    Written mark(Requester requester, Action action, Key folder, @Nullable String type, WriteOptions options)
+            throws IOException {
+        Write write = new Write(requester.whileAllowed(action, folder), folder, Write.MARKER, options,
                 type == null ? new Write.Delete() : new Write.Put(new Body(type, Bytes.EMPTY)));
-        return new AuditedOperation(requester, Action.PUT, folder, type == null ? "DELETE" : "PUT")
+        return new AuditedOperation(requester, action, folder, type == null ? "DELETE" : "PUT")
                 .write(() -> write(write));
     }
 

@@ -1,5 +1,6 @@
 package io.kadmos.service;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -11,41 +12,44 @@ import io.kadmos.service.CopyService.Transfer;
 import io.kadmos.service.api.KeyAudit;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.value.FolderMarker;
+import io.kadmos.service.value.FolderMarker.Role;
 
-/** Finds the unfinished copies and moves that concern a transfer, from the markers of their destinations. */
+/** Finds the unfinished copies and moves that concern a transfer, from the markers of their folders. */
 record UnfinishedTransfers(FolderService folders, Requester requester, FolderWalk walk, Transfer transfer) {
 
     /** Whether the transfer repeats an unfinished move, for the whole folder or for one of its subfolders. */
     boolean isContinued() {
-        return connects(transfer.source().text(), transfer.destination().text(), FolderMarker::isMove);
+        return connects(transfer.source().text(), transfer.destination().text(), List.of(Role.MOVE_DESTINATION));
     }
 
     /** Whether the transfer goes in the opposite direction of an unfinished one. */
     boolean isReversed() {
-        return connects(transfer.destination().text(), transfer.source().text(), _ -> true);
+        return connects(transfer.destination().text(), transfer.source().text(),
+                List.of(Role.MOVE_DESTINATION, Role.COPY_DESTINATION));
     }
 
-    private boolean connects(String from, String to, Predicate<FolderMarker> isWanted) {
-        if (state(to).filter(isWanted).filter(marker -> marker.isFrom(Key.of(from))).isPresent()) {
+    private boolean connects(String from, String to, List<Role> roles) {
+        if (state(to).filter(marker -> roles.stream().anyMatch(role -> marker.is(role, Key.of(from)))).isPresent()
+                || state(from).filter(marker -> marker.is(Role.MOVE_SOURCE, Key.of(to))).isPresent()) {
             return true;
         }
         String fromParent = parent(from);
         String toParent = parent(to);
         return !fromParent.isEmpty() && !toParent.isEmpty()
                 && from.substring(fromParent.length()).equals(to.substring(toParent.length()))
-                && connects(fromParent, toParent, isWanted);
+                && connects(fromParent, toParent, roles);
     }
 
-    /** The destination of another unfinished move that is the source, or is above or inside one of the two folders. */
+    /** A folder with half of another unfinished move that is the destination, or is above or inside it. */
     Optional<String> overlappingMove() {
-        Stream<String> above = Stream.of(transfer.source().text(), parent(transfer.destination().text()))
-                .flatMap(start -> Stream.iterate(start, name -> !name.isEmpty(), UnfinishedTransfers::parent));
-        return above.filter(name -> state(name).filter(FolderMarker::isMove).isPresent()).findFirst()
-                .or(() -> moveInside(transfer.source())).or(() -> moveInside(transfer.destination()));
-    }
-
-    private Optional<String> moveInside(Key folder) {
-        return walk.find(folder, entry -> stateOf(entry).filter(FolderMarker::isMove).isPresent()).map(Found::name);
+        Predicate<FolderMarker> isOfOtherMove = marker -> marker.isOfMove()
+                && !marker.is(Role.MOVE_DESTINATION, transfer.source());
+        return Stream.iterate(transfer.destination().text(), name -> !name.isEmpty(), UnfinishedTransfers::parent)
+                .filter(name -> state(name).filter(isOfOtherMove).isPresent()).findFirst()
+                .or(() -> walk
+                        .find(transfer.destination(),
+                                entry -> stateOf(entry).filter(FolderMarker::isOfMove).isPresent())
+                        .map(Found::name));
     }
 
     /** It reads as the node, because a token for a subfolder must not destroy the files of a move above it either. */

@@ -98,6 +98,14 @@ final class WebDavIT {
         assertThat(files(to)).hasSizeBetween(15, 25);
         put(remedy + "-other/a");
         assertThat(status("MOVE", "/dav/" + remedy + "-other/", "Destination: /dav/" + to)).isEqualTo(409);
+        assertThat(status("MOVE", "/dav/" + remedy + "-other/", "Destination: /dav/" + from)).isEqualTo(409);
+        assertThat(status("COPY", "/dav/quota/", "Destination: /dav/snapshot/")).isIn(201, 204);
+        assertThat(node.get("/kv/snapshot/" + remedy + "/", ALL).headers().firstValue("Content-Type"))
+                .contains("httpd/unix-directory");
+        String marker = node.get("/kv/" + to, ALL).headers().firstValue("ETag").orElseThrow();
+        assertThat(status("MOVE", "/dav/" + from, "Destination: /dav/" + to)).isEqualTo(507);
+        assertThat(node.get("/kv/" + to, ALL).headers().firstValue("ETag"))
+                .as("version 0.4.0 deletes the files that are older than the marker").contains(marker);
         assertThat(status("COPY", "/dav/" + to, "Destination: /dav/" + from)).isEqualTo(409);
 
         PolicyEnforcer enforcer = node.bean(PolicyEnforcer.class);

@@ -64,7 +64,8 @@ record ChangeRules(Exchange exchange, Change change) {
         boolean isUndone = operation.kind().isTransfer()
                 && change.key().equals(Request.asFolder(operation.destination()))
                 && change.before() != null && change.before().isUnfinishedMarker();
-        requirePermission(change.after() == null && operation.kind() != Kind.UNLOCK && !isUndone ? "delete" : "write");
+        boolean deletes = isSourceMarker(operation) || (change.after() == null && operation.kind() != Kind.UNLOCK);
+        requirePermission(deletes && !isUndone ? "delete" : "write");
         Policy policy = file.of(change.key());
         if (change.after() != null) {
             checkProtection(operation, policy);
@@ -115,7 +116,7 @@ record ChangeRules(Exchange exchange, Change change) {
 
     private Origin stored(String content, Duration ttl, Policy policy) {
         requireContent(content);
-        require(policy.type() != Type.WRITE_ONCE || change.before() == null
+        require(policy.type() != Type.WRITE_ONCE || change.before() == null || change.key().endsWith("/")
                 || change.before().origin().hasCacheExpiry(), "the same bytes leave a write-once key unchanged", this);
         return withNewExpiry(ttl, policy);
     }
@@ -182,6 +183,12 @@ record ChangeRules(Exchange exchange, Change change) {
 
     private Origin transferred(Request operation, PolicyFile file) {
         String key = change.key();
+        if (isSourceMarker(operation)) {
+            require(Stream.of(change.before(), change.after())
+                    .allMatch(each -> each == null || each.content().isEmpty()),
+                    "a marker replaces no value", this);
+            return change.after() == null ? null : marker(file);
+        }
         if (isNamed(operation, operation.key())) {
             String copy = counterpart(operation, operation.key(), operation.destination());
             boolean hasArrived = change.before() != null && Stream
@@ -197,8 +204,7 @@ record ChangeRules(Exchange exchange, Change change) {
         if (operation.isDav() && key.equals(Request.asFolder(operation.destination())) && change.after() != null) {
             requireContent("");
             require(change.before() == null || change.before().content().isEmpty(), "a marker replaces no value", this);
-            // Exception: the marker of an unfinished transfer neither expires nor is evicted.
-            return withNewExpiry(null, change.after().isUnfinishedMarker() ? PolicyFile.NONE.of(key) : file.of(key));
+            return marker(file);
         }
         if (change.after() == null) {
             checkReplaced(operation, file.of(key), isOwn);
@@ -212,6 +218,16 @@ record ChangeRules(Exchange exchange, Change change) {
                 "a copy has the bytes of a source that its token may read", this);
         return any(read.stream(), value -> any(exchange.policies.stream(),
                 ofSource -> copied(operation, value, ofSource.of(source), file.of(key))));
+    }
+
+    private boolean isSourceMarker(Request operation) {
+        return operation.isDav() && operation.kind() == Kind.MOVE
+                && change.key().equals(Request.asFolder(operation.key()));
+    }
+
+    /** Exception: the marker of an unfinished transfer neither expires nor is evicted. */
+    private Origin marker(PolicyFile file) {
+        return withNewExpiry(null, (change.after().isUnfinishedMarker() ? PolicyFile.NONE : file).of(change.key()));
     }
 
     private void checkReplaced(Request operation, Policy policy, boolean isOwn) {

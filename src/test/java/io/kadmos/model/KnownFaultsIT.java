@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +39,7 @@ final class KnownFaultsIT {
 
     @Test
     void aMoveThatStopsAtAnyCallCanBeRepeatedOrMovedBack() throws InterruptedException {
-        for (int call = 0; call < 48; call++) {
+        for (int call = 0; call < 64; call++) {
             Request next = call % 2 == 0 ? move("a/", "b/", false) : move("b/", "a/", false);
             run(put("a/x", 1), put("a/y", 2), put("a/s/z", 3), put("b/y", 4), put("b/old", 5),
                     new Step.Send(move("a/", "b/", false), Fault.STOP, 10 + call / 2), new Step.Send(next));
@@ -71,6 +72,14 @@ final class KnownFaultsIT {
                 new Step.Send(Request.of(Kind.LOCK, "a/lock", new Text("one", 1)).with(ttl)), put("a/x", 900),
                 put("a/y", 900), new Step.Pass(Duration.ZERO),
                 new Step.Send(Request.of(Kind.LOCK, "a/lock", new Text("two", 1))))).contains("LOCK 423");
+    }
+
+    @Test
+    void aRenewalReadsNoOtherLockWhenTheAllowanceIsUsedUp() throws InterruptedException {
+        List<Request> locks = Stream.of("a/x", "a/y")
+                .map(key -> Request.of(Kind.LOCK, key, new Text("one", 120_000))).toList();
+        assertThat(run(policy(Type.CACHE, 1_024), new Step.Send(locks.getFirst()), new Step.Send(locks.getLast()),
+                new Step.Send(locks.getFirst(), Fault.STOP, 1))).startsWith("LOCK 200", "LOCK 200", "LOCK 200");
     }
 
     @Test

@@ -37,7 +37,9 @@ final class LimitRules {
             Policy policy = exchange.policies.getFirst().of(change.key());
             long used = Value.usage(keys, policy.prefix());
             Value value = keys.get(change.key());
-            if (value == null || used <= Value.usage(exchange.atStart(), policy.prefix())
+            // Exception: the marker that protects the source of a move passes every limit.
+            if (value == null || value.type().contains(";to=")
+                    || used <= Value.usage(exchange.atStart(), policy.prefix())
                     || Value.size(change.key(), value) <= Value.size(change.key(), change.before())) {
                 continue;
             }

@@ -120,7 +120,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
         String from = Request.asFolder(operation.key());
         String to = Request.asFolder(operation.destination());
         boolean hasCopiedAll = Exchange.inside(exchange.atStart(), from).keySet().stream().allMatch(
-                key -> hasArrived(key, to + key.substring(from.length()))
+                key -> key.equals(from) || hasArrived(key, to + key.substring(from.length()))
                         || (exchange.wasAbsent(key) && !hasChanged(key)));
         // Exception: the keys of the destination stay if an unfinished move may have brought them there.
         boolean mayKeep = exchange.isInterleaved || exchange.atStart().values().stream()

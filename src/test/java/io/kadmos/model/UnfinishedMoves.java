@@ -5,13 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.stream.Stream;
 
 import io.kadmos.model.Exchange.Change;
 import io.kadmos.model.Request.Kind;
 
 /**
  * Exception: a MOVE of a folder may stop with its files under two names. This class protects both halves from later
- * copies and moves, until the move is completed or a client writes or deletes the marker of its destination.
+ * copies and moves, until the move is completed or a client writes or deletes the marker of one of its folders.
  */
 final class UnfinishedMoves {
 
@@ -34,11 +35,13 @@ final class UnfinishedMoves {
                         change + " by " + request);
             }
         }
-        boolean keepsMarker = (isOfDestination && change.key().equals(Request.asFolder(request.destination())))
-                || (change.before() != null && change.after() != null
-                        && change.before().type().equals(change.after().type()));
+        boolean isOwnMarker = request.isDav() && request.kind().isTransfer() && change.after() != null
+                && Stream.of(request.key(), request.destination()).map(Request::asFolder).anyMatch(change.key()::equals)
+                && change.after().isUnfinishedMarker();
+        boolean keepsMarker = isOwnMarker || (change.before() != null && change.after() != null
+                && change.before().type().equals(change.after().type()));
         if (!keepsMarker) {
-            moves.removeIf(move -> move.to.equals(change.key()));
+            moves.removeIf(move -> move.to.equals(change.key()) || move.from.equals(change.key()));
         }
     }
 
@@ -48,8 +51,10 @@ final class UnfinishedMoves {
         String destination = Request.asFolder(exchange.request.destination());
         boolean isLeft = content.equals(move.left.get(change.key()));
         if (change.after() == null) {
-            return content.equals(move.moved.get(change.key()))
-                    || (isLeft && (source.startsWith(move.to) || move.to.startsWith(source)));
+            // Exception: an earlier move that is completed still replaces the keys that it found.
+            Value marker = exchange.atStart().get(destination);
+            return content.equals(move.moved.get(change.key())) || (isLeft && !move.from.startsWith(PolicyFile.ARCHIVE)
+                    && !(marker != null && marker.type().contains(";since=")));
         }
         boolean isMovedBack = move.to.length() <= source.length() && source.startsWith(move.to)
                 && destination.equals(move.from + source.substring(move.to.length()));

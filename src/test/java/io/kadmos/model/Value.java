@@ -34,9 +34,9 @@ record Value(String content, String type, String version, Instant expiresAt, Ori
         return new Value(content, type, version, expiresAt, other);
     }
 
-    /** Whether this is the marker of a folder to which a COPY or MOVE has not finished. */
+    /** Whether this is the marker of a folder whose COPY or MOVE has not finished. */
     boolean isUnfinishedMarker() {
-        return type.contains(";from=");
+        return type.contains(";from=") || type.contains(";to=");
     }
 
     static long size(String key, Value value) {

@@ -37,6 +37,7 @@ public final class RequestAudit implements KeyAudit {
     private final AuditLog log;
     private final String address;
     private final boolean isOfKeys;
+    private final boolean isMove;
     private final Map<String, Object> details = new ConcurrentSkipListMap<>();
     /** Whether the key of a PUT, an update or an UNLOCK was changed, even if the response could not be sent. */
     private volatile boolean isStored;
@@ -48,6 +49,7 @@ public final class RequestAudit implements KeyAudit {
         this.log = log;
         this.address = shortened(request.getRemoteAddr());
         this.ownKey = routes.keyOf(request.getRequestURI()).orElse(null);
+        this.isMove = "MOVE".equals(request.getMethod());
         this.isOfKeys = routes.frontEnd(request.getRequestURI()).isPresent();
     }
 
@@ -96,7 +98,7 @@ public final class RequestAudit implements KeyAudit {
         if (result instanceof KeyAudit.Changed) {
             hasChanged = true;
         }
-        if (Objects.equals(key, ownKey)) {
+        if (Objects.equals(key, ownKey) && !(isMove && operation.equals("PUT"))) { // a move also marks its source
             if (result instanceof KeyAudit.Changed) {
                 describe(result, details);
                 isStored = !operation.equals("DELETE");

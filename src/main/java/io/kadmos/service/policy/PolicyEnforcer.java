@@ -140,9 +140,13 @@ public final class PolicyEnforcer {
         if (isLock && write.change() instanceof Write.Apply acquisition) {
             return policy.limitBytes() > 0 ? locks.acquire(policy, write, acquisition) : store.write(write);
         }
-        if (isMarker && write.change() instanceof Write.Put(var marker)
-                && FolderMarker.parse(marker.contentType()).isPresent()) {
-            return quotas.write(policy, write); // it protects the files of its source, so it must not expire
+        Optional<FolderMarker> state = isMarker && write.change() instanceof Write.Put(var marker)
+                ? FolderMarker.parse(marker.contentType())
+                : Optional.empty();
+        if (state.isPresent()) { // it protects files, so it must not expire; and a full quota must let them leave
+            return state.get().role() == FolderMarker.Role.MOVE_SOURCE
+                    ? store.write(write)
+                    : quotas.write(policy, write);
         }
         return policy.isCache() ? caches.write(policy, write) : quotas.write(policy, policy.withDefaultTtl(write));
     }

@@ -17,7 +17,7 @@ public record Write(Requester requester, Key key, String kind, WriteOptions opti
 
     /** The kind of a write that acquires a lock. */
     public static final String LOCK = "LOCK";
-    /** The kind of a write with which a copy or move keeps its state in the marker of its destination. */
+    /** The kind of a write with which a copy or move keeps its state in the marker of a folder. */
     public static final String MARKER = "MARKER";
 
     public Write with(WriteOptions others) {
