@@ -44,7 +44,7 @@ record Value(String content, String type, String version, Instant expiresAt, Ori
     }
 
     static long size(String key, int length) {
-        return key.length() + length + OVERHEAD;
+        return (long) key.length() + length + OVERHEAD;
     }
 
     static long usage(Map<String, Value> keys, String prefix) {
