@@ -11,8 +11,11 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
 
+  searches:
+    uses: ./.github/workflows/searches.yml
+
   release:
-    needs: test
+    needs: [test, searches]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

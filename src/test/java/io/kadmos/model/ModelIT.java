@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs fresh seeds of the model. {@code -Dmodel.seed=N} runs one seed instead, and {@code -Dmodel.minutes=N} sets the
- * duration of the longer search.
+ * Runs seeds of the model: the first ones in every build, and fresh ones in the longer search. {@code -Dmodel.seed=N}
+ * runs one seed instead, and {@code -Dmodel.minutes=N} sets the duration of the longer search.
  */
 @Order(1)
 final class ModelIT {
@@ -18,18 +18,19 @@ final class ModelIT {
     private static final Long SEED = Long.getLong("model.seed");
 
     @Test
-    void freshSeedsBreakNoRule() {
-        search(Duration.ofMinutes(1));
+    void fixedSeedsBreakNoRule() {
+        search(0, Duration.ofMinutes(1));
     }
 
     @Test
     @Tag("long")
-    void moreSeedsBreakNoRule() {
-        search(Duration.ofMinutes(Long.getLong("model.minutes", 3)));
+    @Tag("search")
+    void freshSeedsBreakNoRule() {
+        search(System.currentTimeMillis() * 1_000, Duration.ofMinutes(Long.getLong("model.minutes", 5)));
     }
 
-    private static void search(Duration time) {
-        long first = SEED == null ? System.currentTimeMillis() * 1_000 : SEED;
+    private static void search(long start, Duration time) {
+        long first = SEED == null ? start : SEED;
         long seed = first;
         try (Search search = new Search()) {
             long deadline = System.nanoTime() + time.toNanos();

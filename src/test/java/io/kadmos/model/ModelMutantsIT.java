@@ -10,6 +10,7 @@ import io.kadmos.simulation.mutants.MutantLoader;
 
 /** Tests the model itself: it must find each of the {@link Mutations}, with the right rule. */
 @Tag("long")
+@Tag("search")
 final class ModelMutantsIT {
 
     /** Tried after the known seed, whose meaning changes with the generator. */

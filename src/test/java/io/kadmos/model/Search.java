@@ -26,7 +26,7 @@ final class Search implements AutoCloseable {
         public String toString() {
             return violation.getMessage() + "\n" + IntStream.range(0, steps.size())
                     .mapToObj(i -> "  " + (i + 1) + ". " + steps.get(i) + "\n").collect(Collectors.joining())
-                    + "Repeat it with: ./mvnw -Pfast test -Dtest='ModelIT#freshSeeds*' -Dmodel.seed=" + seed;
+                    + "Repeat it with: ./mvnw -Pfast test -Dtest='ModelIT#fixedSeeds*' -Dmodel.seed=" + seed;
         }
     }
 

@@ -63,6 +63,7 @@ class SimulationTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void moreFreshSeedsPass() throws IOException {
         long first = seedOfSources() + DEFAULT_SEEDS;
         check("more fresh seeds from " + first,

@@ -87,6 +87,7 @@ class MutantTest {
     @ParameterizedTest
     @EnumSource(Mutant.class)
     @Tag("long")
+    @Tag("search")
     void isCaughtByASeedThatTheUnmodifiedProtocolPasses(Mutant mutant) throws Throwable {
         long seed = MutantHunt.first(mutant, seed(mutant), SEARCH, mutant.shape());
         assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);
