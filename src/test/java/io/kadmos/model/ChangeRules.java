@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.PolicyFile.Policy;
-import io.kadmos.model.PolicyFile.Type;
 import io.kadmos.model.Request.Kind;
 import io.kadmos.model.Value.Origin;
 
@@ -52,9 +52,10 @@ record ChangeRules(Exchange exchange, Change change) {
     }
 
     private boolean isNamed(Request operation, String name) {
-        return operation.isDav() && !operation.kind().isPut()
-                ? change.key().equals(Request.asFile(name)) || change.key().startsWith(Request.asFolder(name))
-                : change.key().equals(name);
+        if (!operation.isDav() || operation.kind().isPut()) {
+            return change.key().equals(name);
+        }
+        return change.key().equals(Request.asFile(name)) || change.key().startsWith(Request.asFolder(name));
     }
 
     private Origin check(Request operation, PolicyFile file) {
@@ -95,9 +96,9 @@ record ChangeRules(Exchange exchange, Change change) {
     }
 
     private void checkProtection(Request operation, Policy policy) {
-        require(policy.type() != Type.ARCHIVE, "clients cannot write to a history", this);
+        require(policy.type() != Mode.ARCHIVE, "clients cannot write to a history", this);
         boolean keepsBytes = change.before() == null || change.before().content().equals(change.after().content());
-        require(policy.type() != Type.WRITE_ONCE || (keepsBytes && operation.kind() != Kind.LOCK
+        require(policy.type() != Mode.WRITE_ONCE || (keepsBytes && operation.kind() != Kind.LOCK
                 && operation.options().ttl() == null), "a write-once key keeps its value", this);
     }
 
@@ -116,15 +117,15 @@ record ChangeRules(Exchange exchange, Change change) {
 
     private Origin stored(String content, Duration ttl, Policy policy) {
         requireContent(content);
-        require(policy.type() != Type.WRITE_ONCE || change.before() == null || change.key().endsWith("/")
+        require(policy.type() != Mode.WRITE_ONCE || change.before() == null || change.key().endsWith("/")
                 || change.before().origin().hasCacheExpiry(), "the same bytes leave a write-once key unchanged", this);
         return withNewExpiry(ttl, policy);
     }
 
     private Origin withNewExpiry(Duration ttl, Policy policy) {
-        require(ttl == null || policy.type() != Type.HISTORY, "a value with a history does not expire", this);
+        require(ttl == null || policy.type() != Mode.HISTORY, "a value with a history does not expire", this);
         requireExpiry(after(ttl == null ? policy.defaultTtl() : ttl));
-        return new Origin(false, policy.type() == Type.CACHE, policy.type() == Type.CACHE && ttl == null,
+        return new Origin(false, policy.type() == Mode.CACHE, policy.type() == Mode.CACHE && ttl == null,
                 change.after().origin().isLost());
     }
 
@@ -143,9 +144,9 @@ record ChangeRules(Exchange exchange, Change change) {
             return withNewExpiry(ttl, policy);
         }
         Origin was = before.origin();
-        boolean isCache = policy.type() == Type.CACHE;
+        boolean isCache = policy.type() == Mode.CACHE;
         if (ttl != null) {
-            require(policy.type() != Type.HISTORY || was.isLock(), "a value with a history does not expire", this);
+            require(policy.type() != Mode.HISTORY || was.isLock(), "a value with a history does not expire", this);
             requireExpiry(after(ttl));
         } else {
             requireExpiry(was.hasCacheExpiry() && !isCache ? after(policy.defaultTtl()) : before.expiresAt());
@@ -231,7 +232,7 @@ record ChangeRules(Exchange exchange, Change change) {
     }
 
     private void checkReplaced(Request operation, Policy policy, boolean isOwn) {
-        require(operation.isDav() && (policy.type() != Type.WRITE_ONCE || isOwn),
+        require(operation.isDav() && (policy.type() != Mode.WRITE_ONCE || isOwn),
                 "a copy or move deletes no write-once key", this);
         boolean isOld = exchange.changes.stream().limit(1).allMatch(first -> change.before() == null
                 || change.before().version().compareTo(first.version()) < 0);
@@ -242,7 +243,7 @@ record ChangeRules(Exchange exchange, Change change) {
         require(exchange.holds(operation, source), "a write obeys its condition", this);
         // Exception: a copy from a cache, a history or a prefix with a default TTL does not keep any expiry.
         boolean keepsExpiry = source.expiresAt() != null && !source.origin().hasCacheExpiry()
-                && from.defaultTtl() == null && from.type() != Type.ARCHIVE;
+                && from.defaultTtl() == null && from.type() != Mode.ARCHIVE;
         Duration left = keepsExpiry ? Duration.between(change.time(), source.expiresAt()) : null;
         return stored(source.content(), Optional.ofNullable(operation.options().ttl()).orElse(left), to);
     }
@@ -266,7 +267,7 @@ record ChangeRules(Exchange exchange, Change change) {
 
     private void requireExpiry(Instant expected) {
         Instant actual = change.after().expiresAt();
-        require(expected == null || actual == null
+        require((expected == null || actual == null)
                 ? Objects.equals(expected, actual)
                 : Duration.between(expected, actual).abs().compareTo(TOLERANCE) < 0,
                 "a value expires only as its writer or the present policy asks", this + ", expected " + expected);

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.PolicyFile.Policy;
-import io.kadmos.model.PolicyFile.Type;
 import io.kadmos.model.Request.Condition;
 import io.kadmos.model.Request.Kind;
 import io.kadmos.model.Request.Options;
@@ -254,13 +254,13 @@ final class Generator {
     private PolicyFile policies() {
         List<Policy> all = new ArrayList<>();
         for (String top : TOPS) {
-            Type type = pick(List.of(Type.PLAIN, Type.PLAIN, Type.CACHE, Type.CACHE, Type.WRITE_ONCE, Type.HISTORY));
-            boolean hasHistory = all.stream().anyMatch(each -> each.type() == Type.HISTORY);
+            Mode type = pick(List.of(Mode.PLAIN, Mode.PLAIN, Mode.CACHE, Mode.CACHE, Mode.WRITE_ONCE, Mode.HISTORY));
+            boolean hasHistory = all.stream().anyMatch(each -> each.type() == Mode.HISTORY);
             int size = pick(List.of(1_024, 2_000, 4_000, 200_000, 1_500_000));
-            if (chance(0.7) && !(type == Type.HISTORY && hasHistory)) {
+            if (chance(0.7) && !(type == Mode.HISTORY && hasHistory)) {
                 all.add(new Policy(top + (chance(0.15) ? "s/" : ""), type,
-                        type == Type.CACHE || chance(type == Type.PLAIN ? 0.8 : 0.4) ? size : 0,
-                        type != Type.HISTORY && chance(0.2)));
+                        type == Mode.CACHE || chance(type == Mode.PLAIN ? 0.8 : 0.4) ? size : 0,
+                        type != Mode.HISTORY && chance(0.2)));
             }
         }
         return new PolicyFile(all);

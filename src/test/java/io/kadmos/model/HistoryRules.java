@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.regex.Pattern;
 
 import io.kadmos.model.Exchange.Change;
-import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.PolicyFile.Mode;
 
 /** What a history must keep, and what its size limit may delete. */
 final class HistoryRules {
@@ -20,7 +20,7 @@ final class HistoryRules {
     static boolean isArchiving(Exchange exchange, Change change) {
         return change.after() != null && COPY.matcher(change.key()).matches() && exchange.policies.stream()
                 .anyMatch(file -> exchange.states.stream().flatMap(state -> state.entrySet().stream())
-                        .anyMatch(each -> file.of(each.getKey()).type() == Type.HISTORY
+                        .anyMatch(each -> file.of(each.getKey()).type() == Mode.HISTORY
                                 && change.key().endsWith(each.getValue().version())
                                 && change.after().content().equals(each.getValue().content())))
                 && exchange.request.kind() != Request.Kind.IMPORT;
@@ -32,7 +32,7 @@ final class HistoryRules {
         if (before == null || before.origin().isLock() || before.origin().isLost()
                 || (change.key().endsWith("/") && before.content().isEmpty())
                 || exchange.request.kind() == Request.Kind.IMPORT
-                || exchange.policies.stream().anyMatch(file -> file.of(change.key()).type() != Type.HISTORY)) {
+                || exchange.policies.stream().anyMatch(file -> file.of(change.key()).type() != Mode.HISTORY)) {
             return;
         }
         require(exchange.states.stream()
@@ -54,7 +54,7 @@ final class HistoryRules {
     static boolean startsTrim(Exchange exchange) {
         return !exchange.isInterleaved && !exchange.hasMetFault && !exchange.request.isDav() && exchange.hasSucceeded()
                 && (exchange.request.kind().isPut() || exchange.request.kind().isUpdate())
-                && exchange.policies.getFirst().of(exchange.request.key()).type() == Type.HISTORY;
+                && exchange.policies.getFirst().of(exchange.request.key()).type() == Mode.HISTORY;
     }
 
     /** Exception: the newest copies stay, and a history that they fill is trimmed after it has grown by a tenth. */

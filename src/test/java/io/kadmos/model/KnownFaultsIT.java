@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.PolicyFile.Policy;
-import io.kadmos.model.PolicyFile.Type;
 import io.kadmos.model.Request.Condition;
 import io.kadmos.model.Request.Kind;
 import io.kadmos.model.Request.Options;
@@ -48,7 +48,7 @@ final class KnownFaultsIT {
 
     @Test
     void aValueUnderAHistoryThatHasLostAChunkCanBeReplacedAndDeleted() throws InterruptedException {
-        assertThat(run(policy(Type.HISTORY, 0), put("a/x", 1), put("a/x", LARGE), put("a/y", LARGE), put("a/z", LARGE),
+        assertThat(run(policy(Mode.HISTORY, 0), put("a/x", 1), put("a/x", LARGE), put("a/y", LARGE), put("a/z", LARGE),
                 new Step.LoseChunk(1), copy(Request.NEWEST_COPY, "a/x"), put("a/y", 1),
                 new Step.Send(Request.of(Kind.DELETE, "a/z", null))).subList(4, 7))
                 .containsExactly("COPY 204", "PUT 204", "DELETE 204");
@@ -56,10 +56,10 @@ final class KnownFaultsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "WRITE_ONCE", "HISTORY"})
-    void aWriteDropsTheExpiryOfAFormerCacheButNotThatOfItsWriter(Type later) throws InterruptedException {
+    void aWriteDropsTheExpiryOfAFormerCacheButNotThatOfItsWriter(Mode later) throws InterruptedException {
         Request own = Request.of(Kind.PUT, "a/own", new Text("own", 1))
                 .with(new Options(Tokens.ADMIN, Duration.ofMinutes(10), Condition.NONE, null));
-        run(policy(Type.CACHE, 5_000_000), put("a/x", 1), put("a/y", 1), put("a/z", LARGE), new Step.Send(own),
+        run(policy(Mode.CACHE, 5_000_000), put("a/x", 1), put("a/y", 1), put("a/z", LARGE), new Step.Send(own),
                 policy(later, 0), copy("a/x", "b/x"), copy("a/own", "b/own"), append("a/x"), append("a/own"),
                 put("a/y", 1),
                 put("a/z", LARGE), new Step.Pass(Duration.ofDays(400)));
@@ -68,7 +68,7 @@ final class KnownFaultsIT {
     @Test
     void aLockIsNeverEvicted() throws InterruptedException {
         Options ttl = new Options(Tokens.ADMIN, Duration.ofMinutes(10), Condition.NONE, null);
-        assertThat(run(policy(Type.CACHE, 1_024),
+        assertThat(run(policy(Mode.CACHE, 1_024),
                 new Step.Send(Request.of(Kind.LOCK, "a/lock", new Text("one", 1)).with(ttl)), put("a/x", 900),
                 put("a/y", 900), new Step.Pass(Duration.ZERO),
                 new Step.Send(Request.of(Kind.LOCK, "a/lock", new Text("two", 1))))).contains("LOCK 423");
@@ -78,13 +78,13 @@ final class KnownFaultsIT {
     void aRenewalReadsNoOtherLockWhenTheAllowanceIsUsedUp() throws InterruptedException {
         List<Request> locks = Stream.of("a/x", "a/y")
                 .map(key -> Request.of(Kind.LOCK, key, new Text("one", 120_000))).toList();
-        assertThat(run(policy(Type.CACHE, 1_024), new Step.Send(locks.getFirst()), new Step.Send(locks.getLast()),
+        assertThat(run(policy(Mode.CACHE, 1_024), new Step.Send(locks.getFirst()), new Step.Send(locks.getLast()),
                 new Step.Send(locks.getFirst(), Fault.STOP, 1))).startsWith("LOCK 200", "LOCK 200", "LOCK 200");
     }
 
     @Test
     void aWriteThatCannotFitTakesNoQuotaFromOthers() throws InterruptedException {
-        assertThat(run(policy(Type.PLAIN, 1_024), new Step.Interleave(put("a/x", 5_000), 0, put("a/y", 1), 0)))
+        assertThat(run(policy(Mode.PLAIN, 1_024), new Step.Interleave(put("a/x", 5_000), 0, put("a/y", 1), 0)))
                 .startsWith("PUT 507", "PUT 201");
     }
 
@@ -92,7 +92,7 @@ final class KnownFaultsIT {
     void aWriteThatLosesItsPermissionBeforeItsCommitFails() throws InterruptedException {
         Tokens before = new Tokens(List.of(new Tokens.Token("one", "", List.of("read", "write"))));
         Request write = put("a/x", 2).request().with(new Options("one", null, Condition.NONE, null));
-        assertThat(run(policy(Type.HISTORY, 0), new Step.SetTokens(before), put("a/x", 1),
+        assertThat(run(policy(Mode.HISTORY, 0), new Step.SetTokens(before), put("a/x", 1),
                 new Step.Interleave(new Step.Send(write), 0, new Step.SetTokens(Tokens.NONE), 0))).contains("PUT 401");
     }
 
@@ -102,7 +102,7 @@ final class KnownFaultsIT {
         return run.responses();
     }
 
-    private static Step policy(Type type, int size) {
+    private static Step policy(Mode type, int size) {
         return new Step.SetPolicies(new PolicyFile(List.of(new Policy("a/", type, size, false))));
     }
 

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.PolicyFile.Policy;
-import io.kadmos.model.PolicyFile.Type;
 import io.kadmos.model.Request.Kind;
 
 /** Checks that no method takes a prefix past its stated limit, and that only a limit refuses a write for its size. */
@@ -44,7 +44,7 @@ final class LimitRules {
                 continue;
             }
             if (value.origin().isLock()
-                    && (policy.type() == Type.CACHE || (policy.hasQuota() && used > policy.size()))) {
+                    && (policy.type() == Mode.CACHE || (policy.hasQuota() && used > policy.size()))) {
                 extraLocks.add(change.key());
                 require(extraLocks.stream().filter(key -> key.startsWith(policy.prefix()))
                         .mapToLong(key -> Value.size(key, keys.get(key))).sum() <= LOCK_ALLOWANCE,
@@ -64,7 +64,7 @@ final class LimitRules {
     }
 
     static boolean areCachesWithinSize(NavigableMap<String, Value> keys, PolicyFile file) {
-        return file.all().stream().filter(policy -> policy.type() == Type.CACHE)
+        return file.all().stream().filter(policy -> policy.type() == Mode.CACHE)
                 .allMatch(cache -> bytes(keys, cache.prefix(), Value.Origin::isCached) <= cache.size());
     }
 
@@ -80,7 +80,7 @@ final class LimitRules {
             boolean isOver = policy.hasQuota() && size > replaced && used + size - replaced > policy.size();
             return operation.kind() != Kind.LOCK
                     ? isOver
-                    : (isOver || policy.type() == Type.CACHE) && exchange.states.stream()
+                    : (isOver || policy.type() == Mode.CACHE) && exchange.states.stream()
                             .anyMatch(state -> bytes(state, policy.prefix(), Value.Origin::isLock) + size
                                     > LOCK_ALLOWANCE);
         });

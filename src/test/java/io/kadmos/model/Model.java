@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.kadmos.model.Exchange.Change;
-import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.PolicyFile.Mode;
 
 /** The keys, policies and tokens as they must be. It checks each change when it is applied. Thread-safe. */
 final class Model {
@@ -123,8 +123,8 @@ final class Model {
         }
         require(version == null, "only requests write keys", key);
         boolean hasExpired = known.expiresAt() != null && !known.expiresAt().isAfter(node.now());
-        boolean isEvicted = known.origin().isCached() && (policies.of(key).type() == Type.CACHE || open.stream()
-                .anyMatch(each -> each.policies.stream().anyMatch(file -> file.of(key).type() == Type.CACHE)));
+        boolean isEvicted = known.origin().isCached() && (policies.of(key).type() == Mode.CACHE || open.stream()
+                .anyMatch(each -> each.policies.stream().anyMatch(file -> file.of(key).type() == Mode.CACHE)));
         require(hasExpired || isEvicted, "a value stays until it is named, expires or is evicted", key + " " + known);
         set(key, null);
     }

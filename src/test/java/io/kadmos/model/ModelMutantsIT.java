@@ -2,7 +2,10 @@ package io.kadmos.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +17,7 @@ import io.kadmos.simulation.mutants.MutantLoader;
 final class ModelMutantsIT {
 
     /** Tried after the known seed, whose meaning changes with the generator. */
-    private static final int SEEDS = Integer.getInteger("model.seeds", 300);
+    private static final String SEEDS = System.getProperty("model.seeds", "1000");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -28,15 +31,12 @@ final class ModelMutantsIT {
             service.policy.Policy$History#maxBytes     | 0 | x
             dht.register.Written#replicas              | 0 | x
             """)
-    void findsAMutant(String method, long seed, String rule) throws ReflectiveOperationException {
-        ClassLoader mutated = MutantLoader.replacing("io.kadmos." + method, Mutations.class);
-        ClassLoader usual = Thread.currentThread().getContextClassLoader();
-        Thread.currentThread().setContextClassLoader(mutated);
-        try {
-            assertThat((String) mutated.loadClass(Mutations.class.getName())
-                    .getMethod("firstViolation", long.class, int.class).invoke(null, seed, SEEDS)).contains(rule);
-        } finally {
-            Thread.currentThread().setContextClassLoader(usual);
-        }
+    void findsAMutant(String method, String seed, String rule, @TempDir Path classes) throws Exception {
+        MutantLoader.write("io.kadmos." + method, Mutations.class, classes);
+        Process search = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-Xmx2g", "--enable-native-access=ALL-UNNAMED", "-cp",
+                classes + File.pathSeparator + System.getProperty("java.class.path"), Mutations.class.getName(), seed,
+                SEEDS).redirectErrorStream(true).start();
+        assertThat(search.inputReader().lines().toList()).anyMatch(line -> line.endsWith("breaks the rule: " + rule));
     }
 }

@@ -63,11 +63,12 @@ public final class Mutations {
         return 1;
     }
 
-    /** Returns the first of some seeds that breaks a rule, with that rule; the text is empty if none does. */
-    public static String firstViolation(long first, int count) {
+    /** Prints the first seed from the first argument on that breaks a rule, and tries as many as the second says. */
+    public static void main(String[] arguments) {
         try (Search search = new Search()) {
-            return LongStream.range(first, first + count).mapToObj(search::run).flatMap(Optional::stream)
-                    .map(failure -> failure.seed() + " " + failure.violation().rule()).findFirst().orElse("");
+            LongStream.iterate(Long.parseLong(arguments[0]), seed -> seed + 1).limit(Long.parseLong(arguments[1]))
+                    .mapToObj(search::run).flatMap(Optional::stream).findFirst().ifPresent(failure -> System.out
+                            .println("seed " + failure.seed() + " breaks the rule: " + failure.violation().rule()));
         }
     }
 }

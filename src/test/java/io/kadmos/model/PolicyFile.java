@@ -12,23 +12,23 @@ record PolicyFile(List<Policy> all) {
     static final Duration KEEP = Duration.ofDays(90);
     static final Duration DEFAULT_TTL = Duration.ofHours(1);
 
-    enum Type {
+    enum Mode {
         PLAIN, CACHE, WRITE_ONCE, HISTORY, ARCHIVE
     }
 
     /** The size is that of a cache or a history, or else a quota; 0 for none. */
-    record Policy(String prefix, Type type, int size, boolean hasDefaultTtl) {
+    record Policy(String prefix, Mode type, int size, boolean hasDefaultTtl) {
 
         /** The TTL of a new value whose writer asks for none; null if it has none. */
         Duration defaultTtl() {
             if (hasDefaultTtl) {
                 return DEFAULT_TTL;
             }
-            return type == Type.CACHE ? Duration.ofDays(365) : null;
+            return type == Mode.CACHE ? Duration.ofDays(365) : null;
         }
 
         boolean hasQuota() {
-            return size > 0 && (type == Type.PLAIN || type == Type.WRITE_ONCE);
+            return size > 0 && (type == Mode.PLAIN || type == Mode.WRITE_ONCE);
         }
 
         String yaml() {
@@ -47,11 +47,11 @@ record PolicyFile(List<Policy> all) {
             if (key.startsWith(each.prefix)) {
                 return each;
             }
-            if (each.type == Type.HISTORY && key.startsWith(ARCHIVE)) {
-                return new Policy(ARCHIVE, Type.ARCHIVE, each.size, false);
+            if (each.type == Mode.HISTORY && key.startsWith(ARCHIVE)) {
+                return new Policy(ARCHIVE, Mode.ARCHIVE, each.size, false);
             }
         }
-        return new Policy("", Type.PLAIN, 0, false);
+        return new Policy("", Mode.PLAIN, 0, false);
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import io.kadmos.model.PolicyFile.Type;
+import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.Request.Kind;
 
 /** Checks that reads, listings and exports show what the model has, and only what their token may read. */
@@ -86,7 +86,7 @@ record ReadRules(Exchange exchange) {
                 .forEach(key -> require(values.containsKey(key) || exchange.wasAbsent(key) || exchange.isStopped()
                         || exchange.valuesOf(key).anyMatch(value -> value.origin().isLost()
                                 || (value.origin().isCached() && exchange.policies.stream()
-                                        .anyMatch(file -> file.of(key).type() == Type.CACHE))),
+                                        .anyMatch(file -> file.of(key).type() == Mode.CACHE))),
                         "a backup is complete", key));
         return values;
     }

@@ -9,8 +9,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.model.Exchange.Change;
+import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.PolicyFile.Policy;
-import io.kadmos.model.PolicyFile.Type;
 import io.kadmos.model.Request.Kind;
 
 /** Checks that a response is true: a success is complete, and a refusal has a cause and no effect. */
@@ -96,7 +96,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
 
     /** Exception: the same bytes leave a write-once key unchanged, unless the value would then not be safe. */
     private boolean hasBytesAlready(String key, String content) {
-        return policies(key).anyMatch(policy -> policy.type() == Type.WRITE_ONCE)
+        return policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE)
                 && exchange.valuesOf(key).anyMatch(value -> value.content().equals(content)
                         && !value.origin().hasCacheExpiry() && !value.origin().isLock());
     }
@@ -132,7 +132,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
     }
 
     private boolean isArchive(String key) {
-        return policies(key).anyMatch(policy -> policy.type() == Type.ARCHIVE);
+        return policies(key).anyMatch(policy -> policy.type() == Mode.ARCHIVE);
     }
 
     /** Whether no value that a folder had at the start is still there. */
@@ -155,8 +155,8 @@ record ResponseRules(Exchange exchange, Retries retries) {
             case 401, 403 -> lacks(isWrite ? "write" : "delete", key) || (kind == Kind.LOCK && lacks("read", key))
                     || (isWrite && isArchive(key));
             case 400 -> problem.path("type").asString().endsWith("bad-ttl") && kind != Kind.LOCK
-                    && policies(key).anyMatch(policy -> policy.type() == Type.HISTORY);
-            case 409 -> isWrite && policies(key).anyMatch(policy -> policy.type() == Type.WRITE_ONCE);
+                    && policies(key).anyMatch(policy -> policy.type() == Mode.HISTORY);
+            case 409 -> isWrite && policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE);
             case 412 -> exchange.states.stream().anyMatch(state -> !exchange.holds(operation, state.get(key)));
             case 423 -> exchange.valuesOf(key)
                     .anyMatch(value -> !value.origin().isLock() || !value.content().equals(operation.body().whole()));
@@ -164,7 +164,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
             // a chunk can be neither compared with a write-once PUT nor shown as the holder of a lock.
             case 503, 0 -> exchange.isInterleaved || (isWrite
                     && exchange.valuesOf(key).anyMatch(value -> value.origin().isLost())
-                    && (kind == Kind.LOCK || policies(key).anyMatch(policy -> policy.type() == Type.WRITE_ONCE)));
+                    && (kind == Kind.LOCK || policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE)));
             case 507 -> isWrite && LimitRules.exceedsLimit(exchange, operation);
             default -> false;
         };

@@ -17,7 +17,10 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 import io.kadmos.simulation.mutants.Mutant.Target;
 
@@ -39,10 +42,20 @@ public final class MutantLoader extends ClassLoader {
         this(mutant.type(), mutant.targets());
     }
 
-    /** Replaces one method outside the core, which is named like {@code io.kadmos.Type#method}. */
-    public static ClassLoader replacing(String method, Class<?> replacements) {
+    /**
+     * Writes the classes that replace one method, for the front of another process's class path. A whole node needs
+     * that, because Tomcat loads classes by name. The method is named like {@code io.kadmos.Type#method}.
+     */
+    public static void write(String method, Class<?> replacements, Path directory) throws IOException {
         String[] parts = method.split("#", 2);
-        return new MutantLoader(replacements.getName(), List.of(new Target(parts[0], parts[1])));
+        MutantLoader loader = new MutantLoader(replacements.getName(), List.of(new Target(parts[0], parts[1])));
+        for (String name : List.of(parts[0], replacements.getName())) {
+            String file = name.replace('.', '/') + ".class";
+            try (InputStream in = Objects.requireNonNull(loader.getParent().getResourceAsStream(file), file)) {
+                Files.createDirectories(directory.resolve(file).getParent());
+                Files.write(directory.resolve(file), loader.mutate(name, in.readAllBytes()));
+            }
+        }
     }
 
     private MutantLoader(String replacements, List<Target> targets) {
