@@ -15,7 +15,6 @@ import io.kadmos.format.Json;
 record FileProblems(List<String> problems, List<String> warnings) {
 
     private static final String TOKENS = "kadmos.http.auth.tokens-file";
-    private static final String POLICIES = "kadmos.policies.file";
 
     static FileProblems of(Nodes nodes) {
         FileProblems found = new FileProblems(new ArrayList<>(), new ArrayList<>());
@@ -37,7 +36,7 @@ record FileProblems(List<String> problems, List<String> warnings) {
         if (file.has("error") && file.text("setting").equals(TOKENS)) {
             problems.add(Terminal.escape("the tokens file of " + url + " is not in force, so that node ignores"
                     + " revocations. Correct " + file.text("value") + ": " + file.text("error")));
-        } else if (file.has("error") && !file.text("setting").equals(POLICIES)) { // /cluster/usage has that error
+        } else if (file.has("error")) {
             warnings.add(Terminal.escape(name + " is not in force on " + url + ": " + file.text("error")));
         }
         file.list("warnings", String.class).forEach(each -> warnings.add(Terminal.escape(name + ": " + each)));

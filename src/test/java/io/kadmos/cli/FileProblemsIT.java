@@ -40,11 +40,13 @@ final class FileProblemsIT {
     @AutoClose
     private static RunningGateway node;
 
+    private static Path policies;
+
     @BeforeAll
     static void start() throws IOException {
         String tokens = SIGNER.writeFiles(directory);
         write(FILE);
-        Path policies = Files.writeString(directory.resolve("policies.yaml"),
+        policies = Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: 'http://me:secret@kv.example/kv/bazel/', cache-size: 1GB}]");
         node = RunningGateway.start("--kadmos.http.auth.mode=token", tokens, "--kadmos.policies.file=" + policies,
                 "--kadmos.http.request-deadline=20s");
@@ -67,6 +69,15 @@ final class FileProblemsIT {
                 .replace(ISSUER.formatted("lost", "https://lost.test"), "").replace(IDENTITY.formatted("lost"), ""));
         await().atMost(RELOAD).until(() -> status(url()).exitCode() == 0);
         assertThat(tokens).extracting(FileProblemsIT::read).containsExactly(401, 403, 401, 401);
+    }
+
+    @Test
+    void namesTheUrlOfANodeWhosePoliciesFileIsInvalid() throws IOException {
+        String valid = Files.readString(policies);
+        Files.writeString(policies, "policies: [{prefix: a/, qouta: 1GB}]");
+        await().atMost(RELOAD).until(() -> status(url()).out().contains("is not in force on " + url() + ": line 1"));
+        Files.writeString(policies, valid);
+        await().atMost(RELOAD).until(() -> !status(url()).out().contains("qouta"));
     }
 
     @Test
