@@ -29,6 +29,14 @@ kadmos:
   #    mode: token
   #    tokens-file: /etc/kadmos/tokens.yaml
 
+  # Caches, quotas, write-once prefixes and histories.
+  #policies:
+  #  file: /etc/kadmos/policies.yaml
+
+  # Who changed what, as lines of JSON on standard output.
+  #audit:
+  #  level: writes
+
 # The client port.
 server:
   port: 8080

@@ -34,7 +34,7 @@ final class UsageCommand implements Action {
         prefixes.stream().filter(each -> each.has("formerCacheBytes"))
                 .forEach(each -> terminal.report("Warning: " + size(each, "formerCacheBytes") + " under "
                         + Terminal.escape(each.text("prefix")) + " were written while it was a cache, and will still"
-                        + " expire; write those values again to keep them"));
+                        + " expire; a write or copy drops the cache's expiry, but not a TTL that the writer chose"));
         if (usage.isTrue("cacheReserveReached")) {
             terminal.report("Warning: a disk has no space left for caches; run kadmos status");
         }

@@ -132,7 +132,8 @@ public final class Problem extends RuntimeException {
                 Under `/dav/`, the parent folder does not exist, a file would replace a folder with keys, the
                 key that stands for a folder has a value, or a MOVE of a folder is running or incomplete.
                 Under `/kv/`, rclone tried to delete or move a whole folder.""", """
-                Create the parent with MKCOL, or use the other path, as `detail` describes."""),
+                Follow `detail`: create the parent with MKCOL, use the other path, or finish the
+                [incomplete move](http.md#incomplete-moves)."""),
         /** {@code /problems/move-incomplete}. */
         MOVE_INCOMPLETE(409, "move-incomplete", "The source of the move may remain", """
                 A MOVE wrote its destination, but the source changed meanwhile or could not be deleted.

@@ -135,7 +135,8 @@ final class FolderTransfer {
         }
         if (!transfer.isMove()) {
             throw new Problem(Kind.FOLDER_CONFLICT,
-                    "a COPY or MOVE between these folders is incomplete; repeat it first");
+                    "an earlier COPY or MOVE between these folders is incomplete, so this COPY could replace some of"
+                            + " its files; complete that request by sending it again");
         }
         return isReversed ? Mode.REVERSE : Mode.CONTINUE;
     }
