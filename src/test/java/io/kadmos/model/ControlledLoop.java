@@ -24,7 +24,8 @@ final class ControlledLoop implements EventLoop {
 
     private final EventLoop real;
     private final Instant origin = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    private final NavigableSet<Due> timers = new TreeSet<>(Comparator.comparing(Due::at).thenComparing(Due::number));
+    private final NavigableSet<Due> timers = new TreeSet<>(
+            Comparator.comparing(Due::at).thenComparingLong(Due::number));
     private final AtomicInteger unfinished = new AtomicInteger();
     private volatile Duration uptime = Duration.ZERO;
     private long scheduled;
@@ -52,13 +53,16 @@ final class ControlledLoop implements EventLoop {
         Due due = new Due(uptime.plus(delay), scheduled++, task);
         timers.add(due);
         if (delay.compareTo(PACING) < 0) {
-            real.schedule(delay, () -> {
-                if (timers.remove(due)) {
-                    task.run();
-                }
-            });
+            real.schedule(delay, () -> fire(due));
         }
         return () -> timers.remove(due);
+    }
+
+    /** A timer can be cancelled until it runs. */
+    private void fire(Due due) {
+        if (timers.remove(due)) {
+            due.task.run();
+        }
     }
 
     @Override
@@ -88,9 +92,7 @@ final class ControlledLoop implements EventLoop {
     void advance(Duration time) {
         execute(() -> {
             uptime = uptime.plus(time);
-            while (!timers.isEmpty() && timers.first().at.compareTo(uptime) <= 0) {
-                execute(timers.pollFirst().task);
-            }
+            timers.stream().takeWhile(due -> due.at.compareTo(uptime) <= 0).forEach(due -> execute(() -> fire(due)));
         });
         do {
             CompletableFuture<Boolean> turn = new CompletableFuture<>();
