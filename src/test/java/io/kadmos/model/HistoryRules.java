@@ -50,17 +50,17 @@ final class HistoryRules {
                 change + " under " + policies);
     }
 
-    /** Exception: only a write under the history applies its size, and one that meets a running trim starts none. */
+    /** Exception: only a write under the history applies its size. */
     static boolean startsTrim(Exchange exchange) {
         return !exchange.isInterleaved && !exchange.hasMetFault && !exchange.request.isDav() && exchange.hasSucceeded()
                 && (exchange.request.kind().isPut() || exchange.request.kind().isUpdate())
                 && exchange.policies.getFirst().of(exchange.request.key()).type() == Mode.HISTORY;
     }
 
-    /** Exception: the newest copies stay, and a history that they fill is trimmed after it has grown by a tenth. */
+    /** Exception: the newest copy of each key stays. */
     static boolean isWithinSize(NavigableMap<String, Value> keys, PolicyFile policies) {
         long size = policies.of(PolicyFile.ARCHIVE).size();
-        return size == 0 || Value.usage(keys, PolicyFile.ARCHIVE) <= Math.max(size, newestBytes(keys)) * 1.1;
+        return size == 0 || Value.usage(keys, PolicyFile.ARCHIVE) <= Math.max(size, newestBytes(keys));
     }
 
     private static long newestBytes(NavigableMap<String, Value> keys) {

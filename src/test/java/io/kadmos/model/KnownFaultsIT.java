@@ -66,6 +66,11 @@ final class KnownFaultsIT {
     }
 
     @Test
+    void aHistoryDeletesALargeCopyAsSoonAsASmallOneIsNewer() throws InterruptedException {
+        run(policy(Mode.HISTORY, 1_024), put("a/x", 300_000), put("a/x", 1), put("a/x", 2));
+    }
+
+    @Test
     void aLockIsNeverEvicted() throws InterruptedException {
         Options ttl = new Options(Tokens.ADMIN, Duration.ofMinutes(10), Condition.NONE, null);
         assertThat(run(policy(Mode.CACHE, 1_024),

@@ -21,6 +21,8 @@ final class HistoryLimit {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLimit.class);
     /** The share by which a history may grow past its limit before writers are slowed down. */
     private static final double SLACK = 1.1;
+    /** While the newest copies alone exceed the limit, each write pays for listing this many keys. */
+    private static final int LISTED_PER_WRITE = 100;
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private final KeyOperations store;
@@ -29,8 +31,9 @@ final class HistoryLimit {
     private static final class State {
 
         private @Nullable Thread trim;
-        /** What the last trim could not delete. Another one is useless until the history has grown. */
-        private long floorBytes;
+        private HistoryTrim.Result last = HistoryTrim.Result.NONE;
+        /** The writes since the last trim began, which it may have missed. */
+        private long writes;
     }
 
     HistoryLimit(KeyOperations store) {
@@ -43,8 +46,7 @@ final class HistoryLimit {
             return;
         }
         try {
-            long used = store.usage().prefixes().getOrDefault(history.prefix(), PrefixUsage.NONE).bytes();
-            Thread awaited = check(history, used);
+            Thread awaited = check(history, used(history), 1);
             if (awaited != null) {
                 var _ = awaited.join(MAX_WAIT);
             }
@@ -55,13 +57,19 @@ final class HistoryLimit {
         }
     }
 
-    /** Returns the trim for which the writer must wait, if there is one. */
-    private synchronized @Nullable Thread check(Policy.History history, long used) {
+    private long used(Policy.History history) {
+        return store.usage().prefixes().getOrDefault(history.prefix(), PrefixUsage.NONE).bytes();
+    }
+
+    /** Starts a trim if one is due. Returns the trim for which a writer must wait, if there is one. */
+    private synchronized @Nullable Thread check(Policy.History history, long used, int newWrites) {
         State state = states.computeIfAbsent(history, _ -> new State());
-        state.floorBytes = Math.min(state.floorBytes, used);
-        double threshold = Math.max((double) history.maxBytes(),
-                state.floorBytes > history.maxBytes() ? SLACK * (double) state.floorBytes : 0);
-        if (state.trim == null && used > threshold) {
+        state.writes += newWrites;
+        long floor = state.last.undeletableBytes();
+        boolean mayHelp = floor <= history.maxBytes() || used > SLACK * (double) floor
+                || state.writes > state.last.keys() / LISTED_PER_WRITE;
+        if (state.trim == null && state.writes > 0 && used > history.maxBytes() && mayHelp) {
+            state.writes = 0;
             state.trim = Thread.ofVirtual().name("history-trim").inheritInheritableThreadLocals(false)
                     .start(() -> trim(history, state));
         }
@@ -69,17 +77,20 @@ final class HistoryLimit {
     }
 
     private void trim(Policy.History history, State state) {
-        long floorBytes = 0;
+        HistoryTrim.Result result = HistoryTrim.Result.NONE;
         try {
-            floorBytes = new HistoryTrim(store, history).run();
+            try {
+                result = new HistoryTrim(store, history).run();
+            } finally {
+                synchronized (this) {
+                    state.trim = null;
+                    state.last = result;
+                }
+            }
+            var _ = check(history, used(history), 0);
         } catch (Problem problem) {
             LOG.warn("cannot shrink the history {} to its max-size; the next write tries again: {}", history.prefix(),
                     problem.getMessage());
-        } finally {
-            synchronized (this) {
-                state.trim = null;
-                state.floorBytes = floorBytes;
-            }
         }
     }
 }

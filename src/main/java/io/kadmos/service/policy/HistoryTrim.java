@@ -49,8 +49,15 @@ final class HistoryTrim {
     private final KeyOperations store;
     private final Policy.History history;
     private final PriorityQueue<Copies> largest = new PriorityQueue<>(Comparator.comparingLong(Copies::bytes));
+    private long keys;
     private long totalBytes;
     private long deletableBytes;
+
+    /** How many keys the history had, and how many of its bytes no trim could delete. */
+    record Result(long keys, long undeletableBytes) {
+
+        static final Result NONE = new Result(0, 0);
+    }
 
     /** The copies of one key. */
     private record Copies(String folder, long bytes, long newestBytes) {
@@ -65,8 +72,8 @@ final class HistoryTrim {
         this.history = history;
     }
 
-    /** Returns the bytes that no trim can delete. @throws Problem if a listing or a delete fails */
-    long run() {
+    /** Shrinks the history if it is too large. @throws Problem if a listing or a delete fails */
+    Result run() {
         measure();
         long excess = totalBytes > history.maxBytes() ? totalBytes - (long) (TARGET * (double) history.maxBytes()) : 0;
         long level = level(excess);
@@ -75,13 +82,14 @@ final class HistoryTrim {
                 excess -= shrink(each, Math.max(level, each.bytes - excess));
             }
         }
-        return totalBytes - deletableBytes;
+        return new Result(keys, totalBytes - deletableBytes);
     }
 
     /** Keys arrive in order, so the copies of a key are complete when the listing has left their folder. */
     private void measure() {
         Deque<Copies> open = new ArrayDeque<>();
         list(KeyRange.of(history.prefix(), "")).forEachOrdered(entry -> {
+            keys++;
             totalBytes += size(entry);
             while (!open.isEmpty() && !entry.name().startsWith(open.peek().folder)) {
                 add(open.pop());
