@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -39,7 +39,7 @@ final class Generator {
     private final List<String> names;
     private final List<Fault> faults;
     private final List<Request> earlier = new ArrayList<>();
-    private final SortedSet<String> keys = new TreeSet<>();
+    private final NavigableSet<String> keys = new TreeSet<>();
     private final double ofDav;
     private final double ofOptions;
     private final double ofTokens;
