@@ -82,9 +82,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
             return true;
         }
         return switch (operation.kind()) {
-            case COPY, MOVE -> operation.isDav() && changes.stream()
-                    .anyMatch(each -> each.key().equals(Request.asFolder(operation.destination()))
-                            && each.after() != null) ? isFolderTransferred(operation) : isFileTransferred(operation);
+            case COPY, MOVE -> isOfFolder(operation) ? isFolderTransferred(operation) : isFileTransferred(operation);
             case DELETE -> !changes.isEmpty() && (!operation.isDav() || changes.getFirst().key().equals(key)
                     || isGone(Request.asFolder(key)));
             case UNLOCK -> !changes.isEmpty() || exchange.wasAbsent(key);
@@ -92,6 +90,11 @@ record ResponseRules(Exchange exchange, Retries retries) {
             case PUT, POST -> !changes.isEmpty() || hasBytesAlready(key, operation.body().whole());
             default -> !changes.isEmpty();
         };
+    }
+
+    private boolean isOfFolder(Request transfer) {
+        return transfer.isDav() && exchange.changes.stream()
+                .anyMatch(each -> each.key().equals(Request.asFolder(transfer.destination())) && each.after() != null);
     }
 
     /** Exception: the same bytes leave a write-once key unchanged, unless the value would then not be safe. */

@@ -58,7 +58,7 @@ final class Search implements AutoCloseable {
 
     Failure shrink(Failure failure) {
         Failure best = failure;
-        for (Failure before = null; before != best;) {
+        for (Failure before = null; !best.equals(before);) {
             before = best;
             for (int i = best.steps.size() - 1; i >= 0; i--) {
                 best = shrink(best, i);
