@@ -42,6 +42,12 @@ final class Exchange {
      */
     record Change(String key, Value before, Value after, String version, Instant time, Tokens tokens) {
 
+        /** Only an empty key with a final slash is the marker of a folder. */
+        boolean isOfFile() {
+            return !key.endsWith("/")
+                    || Stream.of(before, after).anyMatch(each -> each != null && !each.content().isEmpty());
+        }
+
         @Override
         public String toString() {
             return key + " changed from " + before + " to " + after;

@@ -64,7 +64,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
     private void check(Request operation, int status, JsonNode problem, List<Change> changes) {
         if (status == 207) {
             // Exception: a request for a folder is not atomic.
-            require(exchange.hasMetFault || changes.stream().anyMatch(each -> !each.key().endsWith("/")),
+            require(exchange.hasMetFault || changes.stream().anyMatch(Change::isOfFile),
                     "a request that changed no file gets an error", exchange);
         } else if (status / 100 == 2) {
             require(isComplete(operation, changes), "a 2xx means that the effect is complete", exchange);
