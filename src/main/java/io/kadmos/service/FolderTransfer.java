@@ -55,7 +55,7 @@ final class FolderTransfer {
         CREATE,
         /** The keys of the destination are replaced. */
         REPLACE,
-        /** An unfinished move goes on. It replaces the keys that its marker proves to be old. */
+        /** An unfinished move continues. It replaces the keys that its marker proves to be old. */
         CONTINUE,
         /** An unfinished transfer is undone. The destination has the rest of the files, so nothing is replaced. */
         REVERSE
