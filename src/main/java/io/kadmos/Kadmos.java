@@ -8,15 +8,15 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
-import io.kadmos.config.wiring.LocalCluster;
+import io.kadmos.demo.DemoCommand;
 import io.kadmos.platform.files.PrivateFiles;
 import io.kadmos.platform.process.CompilerPriority;
 import io.kadmos.platform.process.FatalErrorHandler;
 import io.kadmos.platform.process.NativeHeap;
 
 /**
- * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}, or runs a command
- * of the client if the first argument names one. Spring scans only the packages that contain beans; the core has none.
+ * Starts a node and its gateway, or the demo, or runs a command of the client if the first argument names one.
+ * Spring scans only the packages that contain beans; the core has none.
  */
 @SpringBootApplication(
         proxyBeanMethods = false,
@@ -34,12 +34,13 @@ public class Kadmos {
                 prepare();
                 SpringApplication.run(Kadmos.class, arguments);
             }
-            case CommandLine.Local(int ignoredArguments) -> {
-                if (ignoredArguments > 0) {
-                    System.err.println("Warning: --local-cluster ignores all other arguments");
-                }
+            case CommandLine.Demo(List<String> options) -> {
                 prepare();
-                LocalCluster.start(Kadmos.class);
+                DemoCommand.demo(options, Kadmos.class);
+            }
+            case CommandLine.Local(List<String> options) -> {
+                prepare();
+                DemoCommand.localCluster(options, Kadmos.class);
             }
             case CommandLine.Print(String text) -> System.out.print(text);
             case CommandLine.Refuse(String line) -> {

@@ -10,7 +10,7 @@ import io.kadmos.dht.storage.StorageException;
  * break its Paxos promises. The process therefore skips the orderly shutdown and relies on its supervisor to restart
  * it.
  */
-final class FatalDisk {
+public final class FatalDisk {
 
     private static final Logger LOG = LoggerFactory.getLogger(FatalDisk.class);
     /** EX_IOERR of sysexits.h. */
@@ -18,7 +18,7 @@ final class FatalDisk {
 
     private FatalDisk() {}
 
-    static void halt(StorageException failure) {
+    public static void halt(StorageException failure) {
         LOG.error("the disk failed, exiting immediately: {}", failure.getMessage());
         Runtime.getRuntime().halt(EXIT_STATUS);
     }

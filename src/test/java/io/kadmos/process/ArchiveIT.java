@@ -67,7 +67,7 @@ final class ArchiveIT {
     @Test
     void helpListsTheCommandsOfNodesAndOfTheClient() throws Exception {
         assertThat(run("$unprivileged kadmos --help")).contains("kadmos serve", "kadmos demo", "remove-node");
-        assertThat(run("kadmos demo --server.port=1 || echo status $?")).contains("takes no arguments", "status 2");
+        assertThat(run("kadmos demo --server.port=1 || echo status $?")).contains("unknown argument", "status 2");
         assertThat(run("kadmos serv || echo status $?")).contains("status 2");
     }
 

@@ -61,7 +61,8 @@ final class IntrospectionIT {
             assertThat(step.get("startedMicros").asLong()).isNotNegative();
             assertThat(step.get("returned")).isNotEmpty();
         });
-        assertThat(lookup.get("closest")).hasSize(2);
+        assertThat(lookup.get("closest")).extracting(node -> node.get("name").asString())
+                .containsExactlyInAnyOrder("alice", "bob", "carol");
     }
 
     /** A busy machine may return 503 because the request deadline has passed. */

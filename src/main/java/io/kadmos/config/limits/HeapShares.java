@@ -58,6 +58,11 @@ public record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWa
     private static final long MAX_VALUES = 512;
     private static final long MAX_FOR_BACKUP = 16;
 
+    /** The shares of the smallest supported heap. */
+    public static HeapShares smallest() {
+        return of(LEAST_BYTES);
+    }
+
     /** Computes the shares for a node that may use the given number of heap bytes. */
     public static HeapShares of(long availableBytes) {
         if (availableBytes < LEAST_BYTES) {

@@ -42,11 +42,11 @@ public record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<St
     private static final long READ_TIMEOUT_MINUTES = 5;
 
     /** Opens the configured storage engine. Blocks. */
-    public static NodeStorage open(KadmosSettings settings, HeapShares shares, EventLoop loop, RandomGenerator random,
-            DiskListener listener) {
+    public static NodeStorage open(KadmosSettings settings, HeapShares shares, NodeScale scale, EventLoop loop,
+            RandomGenerator random, DiskListener listener) {
         return settings.storage().engine() == Engine.MEMORY
                 ? inMemory(settings, shares, loop, random)
-                : onDisk(settings, shares, loop, random, listener);
+                : onDisk(settings, shares, scale, loop, random, listener);
     }
 
     @Override
@@ -61,9 +61,9 @@ public record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<St
                 disk, () -> OwnSecret.draw(random), disk::bytes, () -> Long.MAX_VALUE, () -> {});
     }
 
-    private static NodeStorage onDisk(KadmosSettings settings, HeapShares shares, EventLoop loop,
+    private static NodeStorage onDisk(KadmosSettings settings, HeapShares shares, NodeScale scale, EventLoop loop,
             RandomGenerator random, DiskListener listener) {
-        StorageDirectory directory = StorageDirectory.open(settings.node().dataDir());
+        StorageDirectory directory = StorageDirectory.open(settings.node().dataDir(), scale.maxBallastBytes());
         try {
             String nodeName = nodeName(settings, directory.storedNodeName());
             DiskId diskId = directory.claim(settings.cluster().name(), nodeName, random);

@@ -16,8 +16,11 @@ public sealed interface CommandLine {
     /** Start one node. */
     record OneNode() implements CommandLine {}
 
-    /** Start several nodes in this process, for trials. The other arguments, whose number is given, are ignored. */
-    record Local(int ignoredArguments) implements CommandLine {}
+    /** Start the demo with these arguments, and reject those that it does not know. */
+    record Demo(List<String> arguments) implements CommandLine {}
+
+    /** Start the demo from the source tree with these arguments, and ignore those that it does not know. */
+    record Local(List<String> arguments) implements CommandLine {}
 
     /** Run the command line client, which also reports an unknown or misplaced command. */
     record Client() implements CommandLine {}
@@ -68,6 +71,9 @@ public sealed interface CommandLine {
 
     /** Parses the arguments. May block to read help text from the class path. */
     static CommandLine read(List<String> arguments) {
+        if (!arguments.isEmpty() && arguments.getFirst().equals("demo")) {
+            return new Demo(arguments.subList(1, arguments.size()));
+        }
         if (arguments.contains("--help") || arguments.contains("-h")) {
             return new Print(HelpText.settings());
         }
@@ -77,7 +83,7 @@ public sealed interface CommandLine {
         if (arguments.contains("--local-cluster")) {
             return arguments.stream().anyMatch(PROTECTION.asMatchPredicate())
                     ? new Refuse("--local-cluster supports neither tokens nor TLS: start single nodes instead")
-                    : new Local(arguments.size() - 1);
+                    : new Local(arguments.stream().filter(each -> !each.equals("--local-cluster")).toList());
         }
         List<String> given = new ArrayList<>();
         for (String each : arguments) {

@@ -17,7 +17,7 @@ final class HelpText {
             Kadmos is a replicated, linearizable key-value store with an HTTP API.
 
             java -jar kadmos.jar [serve] [--name=value ...]   start one node
-            java -jar kadmos.jar --local-cluster              start five nodes in one process, for local trials
+            java -jar kadmos.jar demo [--help]                start 5 to 64 nodes in one process, for local trials
             java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete,
                                                               list, watch, history, revert, usage, backup, restore,
                                                               can-stop, drain, remove-node, recover, token, login,
@@ -26,6 +26,7 @@ final class HelpText {
             java -jar kadmos.jar --version                    print the version
 
             With the archive, the first two commands are "kadmos serve" and "kadmos demo".
+            --local-cluster starts the demo with its data in target/local-cluster.
 
             Settings can also be environment variables (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)
             or entries in an application.yml. Spring Boot's settings apply too. See docs/reference/configuration.md.

@@ -2,11 +2,11 @@ package io.kadmos.config.wiring;
 
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.info.BuildProperties;
@@ -23,6 +23,7 @@ import io.kadmos.config.limits.HeapShares;
 import io.kadmos.config.limits.OpenFiles;
 import io.kadmos.config.node.Addresses;
 import io.kadmos.config.node.AdvertisedHost;
+import io.kadmos.config.node.NodeScale;
 import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.KeyringSource;
@@ -76,6 +77,12 @@ import io.kadmos.service.store.OperationListener;
 @EnableConfigurationProperties(KadmosSettings.class)
 @Import(OriginalValues.class)
 class NodeConfiguration {
+
+    private final NodeScale scale;
+
+    NodeConfiguration(Optional<NodeScale> scale) {
+        this.scale = scale.orElse(NodeScale.DEFAULT);
+    }
 
     @Bean
     GatewaySettings gatewaySettings(KadmosSettings settings) {
@@ -165,7 +172,7 @@ class NodeConfiguration {
     @Bean
     NodeStorage storage(KadmosSettings settings, HeapShares shares, VertxEventLoop loop, RandomGenerator random,
             NodeMeters meters) {
-        NodeStorage storage = NodeStorage.open(settings, shares, loop, random, new DiskWatch(meters));
+        NodeStorage storage = NodeStorage.open(settings, shares, scale, loop, random, new DiskWatch(meters));
         meters.storageBytes(storage.bytes());
         return storage;
     }
@@ -202,8 +209,8 @@ class NodeConfiguration {
 
     @Bean
     NodeIdentity nodeIdentity(KadmosSettings settings, NodeStorage storage, Addresses addresses, KeyringSource keyring,
-            ObjectProvider<BuildProperties> build) {
-        String release = build.stream().map(BuildProperties::getVersion).findFirst().orElse("unknown");
+            Optional<BuildProperties> build) {
+        String release = build.map(BuildProperties::getVersion).orElse("unknown");
         return new NodeIdentity(settings.cluster().name(), storage.nodeName(), storage.diskId(),
                 addresses.advertised(), release, keyring.keyring());
     }
@@ -240,8 +247,8 @@ class NodeConfiguration {
                 + identity.advertised());
     }
 
-    private static NodeSettings nodeSettings(KadmosSettings settings, HeapShares shares, String nodeName,
-            NodeProfile profile) {
+    NodeSettings nodeSettings(KadmosSettings settings, HeapShares shares, String nodeName, NodeProfile profile) {
+        SlotSettings slots = SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter());
         KademliaSettings paper = KademliaSettings.DEFAULT;
         return new NodeSettings(
                 new BootstrapPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
@@ -252,8 +259,9 @@ class NodeConfiguration {
                 channelSettings(settings.peer(), shares),
                 RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()).with(
                         new LargeValueSettings(LargeValueSettings.MAX_CHUNK_BYTES, settings.storage().reclaimAfter())),
-                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile,
-                BodyTable.INLINE_BYTES);
+                new SlotSettings(scale.tick(), slots.replaceAfter(), slots.retireAfter(), slots.forgetAfter(),
+                        slots.tombstoneLimit(), slots.renewAfter()),
+                profile, BodyTable.INLINE_BYTES);
     }
 
     private static ChannelSettings channelSettings(KadmosSettings.Peer peer, HeapShares shares) {
@@ -264,7 +272,7 @@ class NodeConfiguration {
                 NativeAesGcm.load().<Supplier<AesGcm>>map(cipher -> () -> cipher).orElse(usual.ciphers()));
     }
 
-    private static NodeProfile profile(KadmosSettings settings) {
+    static NodeProfile profile(KadmosSettings settings) {
         boolean optsIn = settings.limits().explicitValueBytes().orElse(0) > Body.MAX_VALUE_BYTES;
         NodeProfile profile = optsIn ? NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES) : NodeProfile.DEFAULT;
         if (settings.storage().valueFiles() == KadmosSettings.Storage.ValueFiles.ON) {

@@ -2,6 +2,7 @@ package io.kadmos.config.wiring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.annotation.Bean;
@@ -41,13 +42,10 @@ class PolicyConfiguration {
     @Bean
     SmartInitializingSingleton policyChanges(KadmosSettings settings, PolicyEnforcer enforcer, ReloadTimer timer,
             PrefixMeters meters) {
-        String file = settings.policies().file();
-        if (file == null || file.isBlank()) {
+        var policies = read(settings).orElse(null);
+        if (policies == null) {
             return () -> {};
         }
-        var policies = Reloaded.read("kadmos.policies.file=" + file,
-                () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse,
-                parsed -> PrefixMistakes.quoting(parsed.all().stream().map(Policy::prefix).toList()));
         enforcer.reportFileErrors(policies::error);
         double reserve = settings.storage().cacheReserve().fraction();
         Consumer<Policies> apply = next -> {
@@ -58,5 +56,13 @@ class PolicyConfiguration {
             apply.accept(policies.first());
             timer.watch(policies, apply);
         };
+    }
+
+    /** Reads the policies file; empty if there is none. */
+    static Optional<Reloaded<String, Policies>> read(KadmosSettings settings) {
+        return Optional.ofNullable(settings.policies().file()).filter(file -> !file.isBlank())
+                .map(file -> Reloaded.read("kadmos.policies.file=" + file,
+                        () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse,
+                        parsed -> PrefixMistakes.quoting(parsed.all().stream().map(Policy::prefix).toList())));
     }
 }

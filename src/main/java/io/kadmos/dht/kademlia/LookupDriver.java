@@ -55,6 +55,11 @@ public final class LookupDriver {
      */
     public record Context(Caller caller, Function<Id, RpcTimeouts> waitLimit, EventLoop loop) {}
 
+    /** The size of a bucket, and of the result of a lookup. */
+    public int k() {
+        return settings.k();
+    }
+
     /** Finds the k nodes closest to a point. */
     public void closest(Id target, LookupTrace trace, Consumer<LookupResult> done) {
         find(new NodeQuery(target), trace, (result, _) -> done.accept(result));

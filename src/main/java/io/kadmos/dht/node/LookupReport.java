@@ -3,18 +3,20 @@ package io.kadmos.dht.node;
 import java.time.Duration;
 import java.util.List;
 
-import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
 /**
  * A trace of a lookup, request by request, for operators (protocol.md W13). Immutable and thread-safe.
  *
+ * @param self the node that ran the lookup
  * @param hops the length of the longest chain of requests that led to a response
  * @param requests the number of nodes queried
  * @param steps in order of completion, excluding requests that the lookup abandoned
- * @param closest the responding nodes closest to the target, nearest first, excluding this node
+ * @param closest the k closest among this node and the nodes that responded, nearest first
  */
-public record LookupReport(Id target, int hops, int requests, End end, List<Step> steps, List<Named> closest) {
+public record LookupReport(Id target, Named self, int k, int hops, int requests, End end, List<Step> steps,
+        List<Named> closest) {
 
     /** Copies both lists. */
     public LookupReport {
@@ -41,10 +43,10 @@ public record LookupReport(Id target, int hops, int requests, End end, List<Step
      * @param responded whether the node returned a useful response
      * @param returned the nodes listed in the response
      */
-    public record Step(int hop, Named asked, Duration started, Duration elapsed, boolean responded,
-            List<Id> returned) {
+    public record Step(int hop, Named asked, Endpoint address, Duration started, Duration elapsed, boolean responded,
+            List<Named> returned) {
 
-        /** Copies the ids. */
+        /** Copies the list. */
         public Step {
             returned = List.copyOf(returned);
         }
@@ -55,5 +57,5 @@ public record LookupReport(Id target, int hops, int requests, End end, List<Step
      *
      * @param name empty if this node does not know it
      */
-    public record Named(String name, Contact contact) {}
+    public record Named(String name, Id id) {}
 }

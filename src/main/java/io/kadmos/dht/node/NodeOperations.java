@@ -123,7 +123,7 @@ final class NodeOperations {
     }
 
     void lookup(Id target, Consumer<LookupReport> done) {
-        new TracedLookup(target, report::name).run(membership.lookups(), done);
+        new TracedLookup(self.id(), target, report::name).run(membership.lookups(), done);
     }
 
     void explain(Key key, Call call, Consumer<ReadReport> done) {

@@ -17,8 +17,8 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
 /**
- * The rules of every request under {@code /cluster} and {@code /auth}: no response may be cached, and a parameter or
- * condition that the handler would ignore is rejected if the client could rely on it.
+ * The rules of every request under {@code /cluster}, {@code /auth} and {@code /demo}: no response may be cached, and a
+ * parameter or condition that the handler would ignore is rejected if the client could rely on it.
  */
 @Component
 final class ClusterRequests implements WebMvcConfigurer, HandlerInterceptor {
@@ -28,7 +28,7 @@ final class ClusterRequests implements WebMvcConfigurer, HandlerInterceptor {
 
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
-        registry.addInterceptor(this).addPathPatterns("/cluster/**", "/auth/**");
+        registry.addInterceptor(this).addPathPatterns("/cluster/**", "/auth/**", "/demo/**");
     }
 
     @Override

@@ -11,10 +11,11 @@ import io.kadmos.dht.record.Version;
 /** The JSON of {@code GET /cluster/placement}. */
 record PlacementView(String key, String id, int slot, int epoch, List<Member> members, List<Skipped> skipped) {
 
-    record Member(String name, String id, String distance, String state, @Nullable String version,
+    record Member(String name, String id, String distance, int sharedBits, String state, @Nullable String version,
             @Nullable String zone) {}
 
-    record Skipped(String name, String id, String distance, @Nullable String zone, String reason) {}
+    record Skipped(String name, String id, String distance, int sharedBits, @Nullable String zone, String reason,
+            String detail) {}
 
     static PlacementView of(Key key, Placement placement) {
         return new PlacementView(key.text(), placement.id().hex(), placement.slot().index(), placement.epoch(),
@@ -24,12 +25,23 @@ record PlacementView(String key, String id, int slot, int epoch, List<Member> me
 
     private static Member member(Placement.Replica replica) {
         return new Member(replica.name(), replica.id().hex(), replica.distance().toString(),
-                ClusterView.word(replica.state()), replica.version().map(Version::text).orElse(null),
-                replica.zone().orElse(null));
+                replica.distance().leadingZeros(), ClusterView.word(replica.state()),
+                replica.version().map(Version::text).orElse(null), replica.zone().orElse(null));
     }
 
     private static Skipped skipped(Placement.Skipped node) {
-        return new Skipped(node.name(), node.id().hex(), node.distance().toString(), node.zone().orElse(null),
-                node.reason().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        return new Skipped(node.name(), node.id().hex(), node.distance().toString(), node.distance().leadingZeros(),
+                node.zone().orElse(null), node.reason().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                detail(node.reason()));
+    }
+
+    private static String detail(Placement.Skipped.Reason reason) {
+        return switch (reason) {
+            case ZONE -> "Its zone already has a copy on a nearer node.";
+            case SHARE -> "It already holds its share of the slots.";
+            case NOT_READY -> "It is down, joining or draining, or was recently down for too long.";
+            case DISK_FULL -> "Its disk is above the high watermark.";
+            case PENDING -> "It should hold a copy, and the slot has not moved yet.";
+        };
     }
 }

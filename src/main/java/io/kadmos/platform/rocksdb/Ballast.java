@@ -25,8 +25,6 @@ final class Ballast {
     static final Ballast NONE = new Ballast(Path.of(""), 0);
 
     private static final Logger LOG = LoggerFactory.getLogger(Ballast.class);
-    /** Each half is enough to flush the write-ahead log and to empty one blob file. */
-    private static final long MAX_BYTES = 64 << 20;
     private static final int SHARE_OF_VOLUME = 5;
     /** At least the unit in which common file systems compress. */
     private static final int BLOCK_BYTES = 1 << 20;
@@ -55,9 +53,9 @@ final class Ballast {
     }
 
     /** The ballast of a locked data directory. Frees it if the node could not start otherwise. */
-    static Ballast open(Path directory) {
+    static Ballast open(Path directory, long maxBytes) {
         File volume = directory.toFile();
-        Ballast ballast = new Ballast(directory, Math.min(MAX_BYTES, volume.getTotalSpace() / SHARE_OF_VOLUME));
+        Ballast ballast = new Ballast(directory, Math.min(maxBytes, volume.getTotalSpace() / SHARE_OF_VOLUME));
         ballast.discardSingleExtent();
         if (volume.getUsableSpace() < RocksStore.LOG_BYTES || Inodes.of(directory).free() < EMPTY_FILES / 2) {
             ballast.shrinkTo(0, 0);

@@ -34,6 +34,9 @@ import io.kadmos.platform.files.PrivateFiles;
  */
 public final class StorageDirectory implements AutoCloseable {
 
+    /** Each half of the ballast is enough to flush the write-ahead log and to empty one blob file. */
+    public static final long MAX_BALLAST_BYTES = 64 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(StorageDirectory.class);
     private static final String LOCK = "lock";
     /** RocksDB's file that names its newest state; without it there is no database. */
@@ -48,15 +51,22 @@ public final class StorageDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final @Nullable DiskIdentity stored;
+    private final long maxBallastBytes;
 
-    private StorageDirectory(Path path, FileChannel lockFile, @Nullable DiskIdentity stored) {
+    private StorageDirectory(Path path, FileChannel lockFile, @Nullable DiskIdentity stored, long maxBallastBytes) {
         this.path = path;
         this.lockFile = lockFile;
         this.stored = stored;
+        this.maxBallastBytes = maxBallastBytes;
     }
 
     /** Creates the directory if need be, locks it and reads its owner. */
     public static StorageDirectory open(Path path) {
+        return open(path, MAX_BALLAST_BYTES);
+    }
+
+    /** Like {@link #open(Path)}, with another limit for the ballast. */
+    public static StorageDirectory open(Path path, long maxBallastBytes) {
         FileChannel lockFile = null;
         try {
             PrivateFiles.makeDirectory(path);
@@ -64,7 +74,7 @@ public final class StorageDirectory implements AutoCloseable {
             lockFile = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             lock(path, lockFile);
             close(path, isOurs);
-            return new StorageDirectory(path, lockFile, read(path).orElse(null));
+            return new StorageDirectory(path, lockFile, read(path).orElse(null), maxBallastBytes);
         } catch (IOException e) {
             closeQuietly(lockFile);
             throw refusal(path, "cannot be used: " + describe(e) + " (kadmos.node.data-dir)");
@@ -138,7 +148,7 @@ public final class StorageDirectory implements AutoCloseable {
 
     /** Opens the ballast, and frees it if the database could not be opened otherwise. */
     Ballast openBallast() {
-        return Ballast.open(path);
+        return Ballast.open(path, maxBallastBytes);
     }
 
     /** The path of the database. */

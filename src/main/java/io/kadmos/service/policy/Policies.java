@@ -51,7 +51,7 @@ public record Policies(List<Policy> all) {
         return history.prefix() + history.keep() + (history.maxBytes() == 0 ? "" : " " + history.maxBytes());
     }
 
-    PrefixRules rules(double cacheReserve) {
+    public PrefixRules rules(double cacheReserve) {
         SortedMap<String, Long> cacheSizes = new TreeMap<>();
         all.forEach(each -> cacheSizes.put(each.prefix(), each.cacheBytes()));
         return new PrefixRules(hash(), cacheSizes, cacheReserve);

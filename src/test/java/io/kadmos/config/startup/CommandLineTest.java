@@ -50,8 +50,11 @@ final class CommandLineTest {
         assertThat(
                 CommandLine.read(List.of("--kadmos.node.name=a", "--server.port=0", "--debug", "--kadmos.peer.seeds=")))
                 .isEqualTo(new CommandLine.OneNode());
-        assertThat(CommandLine.read(List.of("--local-cluster"))).isEqualTo(new CommandLine.Local(0));
-        assertThat(CommandLine.read(List.of("--local-cluster", "--debug"))).isEqualTo(new CommandLine.Local(1));
+        assertThat(CommandLine.read(List.of("--local-cluster"))).isEqualTo(new CommandLine.Local(List.of()));
+        assertThat(CommandLine.read(List.of("--local-cluster", "--debug")))
+                .isEqualTo(new CommandLine.Local(List.of("--debug")));
+        assertThat(CommandLine.read(List.of("demo", "--help"), Set.of("get")))
+                .isEqualTo(new CommandLine.Demo(List.of("--help")));
     }
 
     @ParameterizedTest

@@ -166,7 +166,7 @@ final class FullVolumeIT {
                 Files.write(data.resolve("kadmos.ballast"), new byte[64 << 20]);
                 mounted.sync();
             }
-            Ballast ballast = Ballast.open(data);
+            Ballast ballast = Ballast.open(data, StorageDirectory.MAX_BALLAST_BYTES);
             for (int step = 0; step < 10 && ballast.missingBytes() > 0; step++) {
                 ballast.grow();
             }

@@ -1,0 +1,88 @@
+package io.kadmos.config.wiring;
+
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.info.BuildProperties;
+
+import io.kadmos.config.limits.HeapShares;
+import io.kadmos.config.node.Addresses;
+import io.kadmos.config.node.NodeScale;
+import io.kadmos.config.node.NodeStorage;
+import io.kadmos.config.settings.KadmosSettings;
+import io.kadmos.config.settings.ReloadTimer;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.NodeIdentity;
+import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.lifecycle.FatalDisk;
+import io.kadmos.lifecycle.NodeLifecycle;
+import io.kadmos.platform.net.UdpTransport;
+import io.kadmos.platform.net.VertxEventLoop;
+
+/**
+ * A node without a gateway, metrics or a Spring context, and with the smallest memory budgets, so that one process can
+ * run dozens. It is wired by the methods of {@link NodeConfiguration}, and other nodes see no difference.
+ */
+public final class BareNode implements AutoCloseable {
+
+    /** What closes each part, the latest part first. */
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private final Node node;
+
+    /** Starts the node and waits until it runs. After a failure, nothing remains open. */
+    public BareNode(KadmosSettings settings, NodeScale scale, @Nullable BuildProperties build) {
+        try {
+            node = wire(settings, scale, build);
+            NodeLifecycle lifecycle = new NodeLifecycle(node, "node " + settings.node().name());
+            closers.push(lifecycle::close);
+            watchPolicies(settings);
+            lifecycle.start();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Node wire(KadmosSettings settings, NodeScale scale, @Nullable BuildProperties build) {
+        NodeConfiguration beans = new NodeConfiguration(Optional.of(scale));
+        HeapShares shares = HeapShares.smallest();
+        RandomGenerator random = new SecureRandom();
+        VertxEventLoop loop = VertxEventLoop.start(_ -> {}); // the loop logs a bug, and there is no meter to count it
+        closers.push(loop::close);
+        NodeStorage storage = NodeStorage.open(settings, shares, scale, loop, random, FatalDisk::halt);
+        closers.push(storage::close);
+        Addresses addresses = beans.addresses(settings);
+        UdpTransport transport = beans.transport(settings, addresses, loop);
+        closers.push(transport::close);
+        NodeIdentity identity = beans.nodeIdentity(settings, storage, addresses,
+                beans.keyringSource(settings, storage), Optional.ofNullable(build));
+        NodeSettings core = beans.nodeSettings(settings, shares, identity.nodeName(),
+                NodeConfiguration.profile(settings).inZone(settings.node().zone()));
+        return new Node(core, beans.nodePorts(settings, loop, transport, storage, random), identity, _ -> {});
+    }
+
+    /** Replicas count and evict by the policies. */
+    private void watchPolicies(KadmosSettings settings) {
+        PolicyConfiguration.read(settings).ifPresent(policies -> {
+            double reserve = settings.storage().cacheReserve().fraction();
+            ReloadTimer timer = new ReloadTimer();
+            closers.push(timer::close);
+            node.replacePrefixRules(policies.first().rules(reserve));
+            timer.watch(policies, next -> node.replacePrefixRules(next.rules(reserve)));
+        });
+    }
+
+    public Node node() {
+        return node;
+    }
+
+    @Override
+    public void close() {
+        while (!closers.isEmpty()) {
+            closers.pop().run();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.kadmos.demo;
+
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.info.BuildProperties;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+
+import io.kadmos.config.node.NodeScale;
+import io.kadmos.config.settings.KadmosSettings;
+import io.kadmos.config.wiring.BareNode;
+import io.kadmos.dht.node.Node;
+
+/**
+ * Starts the nodes of the demo: a node with a gateway in a Spring context of its own, and any other as a
+ * {@link BareNode}. The latter take the defaults and the environment from a gateway, which must start first.
+ */
+final class NodeLauncher {
+
+    /** A running node, and what stops it. The other nodes receive no notice of a stop, as after a crash. */
+    record Launched(Node node, Runnable stop) {}
+
+    private record Shared(MutablePropertySources settings, @Nullable BuildProperties build) {}
+
+    private final DemoLayout layout;
+    private final Class<?> application;
+    private final Function<String, DemoController> controllers;
+    private volatile @Nullable Shared shared;
+
+    /** The function creates the controller for the gateway with a given name. */
+    NodeLauncher(DemoLayout layout, Class<?> application, Function<String, DemoController> controllers) {
+        this.layout = layout;
+        this.application = application;
+        this.controllers = controllers;
+    }
+
+    /** Starts a node and waits until it runs, which is before it is ready. */
+    Launched launch(int number) {
+        return DemoLayout.hasGateway(number) ? withGateway(number) : withoutGateway(number);
+    }
+
+    private Launched withGateway(int number) {
+        ApplicationContextInitializer<GenericApplicationContext> beans = context -> {
+            context.registerBean(NodeScale.class, () -> DemoLayout.SCALE);
+            context.registerBean(DemoController.class, () -> controllers.apply(DemoLayout.name(number)));
+        };
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(application).initializers(beans)
+                .registerShutdownHook(false).run(layout.settings(number).entrySet().stream()
+                        .map(each -> "--" + each.getKey() + "=" + each.getValue()).toArray(String[]::new));
+        shared = new Shared(context.getEnvironment().getPropertySources(),
+                context.getBeanProvider(BuildProperties.class).getIfAvailable());
+        return new Launched(context.getBean(Node.class), context::close);
+    }
+
+    private Launched withoutGateway(int number) {
+        Shared gateway = Objects.requireNonNull(shared);
+        MutablePropertySources sources = new MutablePropertySources(gateway.settings());
+        sources.addFirst(new MapPropertySource("demo", layout.settings(number)));
+        KadmosSettings settings = new Binder(ConfigurationPropertySources.from(sources),
+                new PropertySourcesPlaceholdersResolver(sources)).bindOrCreate("kadmos", KadmosSettings.class);
+        BareNode bare = new BareNode(settings, DemoLayout.SCALE, gateway.build());
+        return new Launched(bare.node(), bare::close);
+    }
+}
