@@ -39,7 +39,7 @@
         <nimbus.version>10.11.1</nimbus.version>
         <caffeine.version>3.3.1</caffeine.version>
         <picocli.version>4.7.7</picocli.version>
-        <d3.version>7.9.0</d3.version>
+        <swagger-ui.version>5.35.1</swagger-ui.version>
 
         <playwright.version>1.64.0</playwright.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
@@ -167,18 +167,12 @@
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
         </dependency>
-        <!-- One script from this jar is unpacked into the console. That script already bundles the d3 modules. -->
+        <!-- One script and its style sheet are unpacked from this jar for the console's API page. -->
         <dependency>
-            <groupId>org.webjars.npm</groupId>
-            <artifactId>d3</artifactId>
-            <version>${d3.version}</version>
+            <groupId>org.webjars</groupId>
+            <artifactId>swagger-ui</artifactId>
+            <version>${swagger-ui.version}</version>
             <scope>provided</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
 
         <dependency>
@@ -378,7 +372,7 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>d3</id>
+                        <id>swagger-ui</id>
                         <phase>process-resources</phase>
                         <goals>
                             <goal>unpack</goal>
@@ -386,10 +380,10 @@
                         <configuration>
                             <artifactItems>
                                 <artifactItem>
-                                    <groupId>org.webjars.npm</groupId>
-                                    <artifactId>d3</artifactId>
-                                    <includes>**/LICENSE,**/dist/d3.min.js</includes>
-                                    <outputDirectory>${project.build.outputDirectory}/static/console/d3</outputDirectory>
+                                    <groupId>org.webjars</groupId>
+                                    <artifactId>swagger-ui</artifactId>
+                                    <includes>**/swagger-ui-bundle.js,**/swagger-ui-bundle.js.LICENSE.txt,**/swagger-ui.css</includes>
+                                    <outputDirectory>${project.build.outputDirectory}/static/console/swagger-ui</outputDirectory>
                                     <fileMappers>
                                         <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
                                     </fileMappers>

@@ -48,7 +48,8 @@ final class JarIT {
                 assertThat(each.get("purl").asString()).startsWith("pkg:maven/");
                 assertThat(each.get("licenses")).as("%s", each.get("purl")).isNotEmpty();
             }).extracting(each -> each.get("name").asString())
-                    .contains("rocksdbjni", "vertx-core", "tomcat-embed-core", "d3").doesNotContain("archunit");
+                    .contains("rocksdbjni", "vertx-core", "tomcat-embed-core", "swagger-ui")
+                    .doesNotContain("archunit");
         }
     }
 
