@@ -119,8 +119,8 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/unsuitable-value}. */
         UNSUITABLE_VALUE(409, "unsuitable-value", "The update cannot be applied to this value", """
                 `?add` found a value that is not a 64-bit integer or would overflow it, `?append` found a
-                different `Content-Encoding`, PATCH found a value that is not JSON, or a lock request found a
-                Terraform state.""", """
+                different `Content-Encoding`, PATCH found a value that is not JSON, `ttl=keep` found a lock, or
+                a lock request found a Terraform state.""", """
                 Read the value, then correct the request or replace the value with PUT."""),
         /** {@code /problems/write-once}. */
         WRITE_ONCE(409, "write-once", "The prefix is write-once", """
@@ -154,6 +154,11 @@ public final class Problem extends RuntimeException {
                 `If-Unmodified-Since`. If the key exists, the `ETag` response header has its current version.
                 A weak ETag never satisfies `If-Match`. A write with `lockKey` must hold its lock.""", """
                 Read the key again, and repeat the request with the new ETag if you still want the change."""),
+        /** {@code /problems/lock-lost}. */
+        LOCK_LOST(412, "lock-lost", "The lock was lost", """
+                The lease in `?renew` or `?unlock` has ended: the lock expired, or somebody removed or replaced
+                it. Another client may have held the lock since.""", """
+                Stop the work that the lock protects. To continue, acquire the lock again."""),
         /** {@code /problems/value-too-large}. */
         VALUE_TOO_LARGE(413, "value-too-large", "Value too large", """
                 The request body, a patch, a batch line or the result of an update exceeds its size limit.

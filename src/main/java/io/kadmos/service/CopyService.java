@@ -94,7 +94,7 @@ public final class CopyService {
         try (InputStream bytes = large.open(requester.whileAllowed(Action.READ, transfer.source), value.body())) {
             return values.put(requester, transfer.destination,
                     new Content(Marks.ofCopy(of.storedType()), of.contentEncoding(), of.length(), bytes),
-                    new WriteOptions(conditions, options.idempotencyKey(), timeToLive, transfer.movedFrom()));
+                    new WriteOptions(conditions, options.idempotencyKey(), timeToLive, transfer.movedFrom(), false));
         } catch (Problem problem) {
             throw problem.kind() == Kind.PRECONDITION_FAILED ? destinationExists() : problem;
         }

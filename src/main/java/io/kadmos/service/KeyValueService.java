@@ -165,4 +165,15 @@ public final class KeyValueService {
         }
         return store.list(requester, KeyRanges.of(range, readable), limit);
     }
+
+    /** Lists one page of ranges. @throws Problem unless the principal may read all their keys */
+    public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit) {
+        List<String> readable = requester.principal().readable();
+        if (!ranges.parts().stream().allMatch(part -> KeyRanges.of(part, readable).parts().equals(List.of(part)))) {
+            throw Principal.forbidden("the token must have the read permission for all keys of this listing");
+        }
+        return ranges.isEmpty()
+                ? new Reserved<>(new RangePage(List.of(), null), () -> {})
+                : store.list(requester, ranges, limit);
+    }
 }

@@ -39,6 +39,7 @@ import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
 import io.kadmos.service.store.Write;
+import io.kadmos.service.value.Lease;
 import io.kadmos.service.value.LiteralJson;
 import io.kadmos.service.value.LockMark;
 
@@ -81,24 +82,37 @@ public final class LockService {
     /** The key has another value. */
     public record Held(Body holder) implements Result, Refused.Reason {}
 
-    /** Creates the lock, or writes it again for its holder, who thereby gets a fencing token after a lost response. */
-    private record Acquire(Body lock) implements Mutation.Function {
+    /**
+     * Creates the lock, or writes it again for its holder, who thereby gets a fencing token after a lost response. The
+     * holder keeps the lease that it has.
+     *
+     * @param holder the request's body, without marks
+     */
+    private record Acquire(Body holder, Body lock) implements Mutation.Function {
 
         @Override
         public Mutation.Next apply(@Nullable Body present) {
-            return present == null || (LockMark.isOn(present) && present.value().equals(lock.value()))
-                    ? new Mutation.Next.Value(lock)
-                    : new Mutation.Next.None(new Held(present));
+            if (present != null && !(LockMark.isOn(present) && present.value().equals(lock.value()))) {
+                return new Mutation.Next.None(new Held(present));
+            }
+            return new Mutation.Next.Value(Lease.of(present).flatMap(lease -> lease.addTo(holder.contentType()))
+                    .map(type -> new Body(type, lock.contentEncoding(), lock.value())).orElse(lock));
         }
     }
 
     /** Acquires a lock for the holder that a value identifies. */
     public Reserved<Result> acquire(Requester requester, Key key, Body holder, WriteOptions options)
             throws IOException {
+        return acquire(requester, key, holder, LockMark.addTo(holder.contentType()), options);
+    }
+
+    /** Acquires a lock, which is stored with this content type unless the holder already has a lease. */
+    Reserved<Result> acquire(Requester requester, Key key, Body holder, String type, WriteOptions options)
+            throws IOException {
         requester.principal().require(Action.UPDATE, key);
-        Body lock = new Body(LockMark.addTo(holder.contentType()), holder.contentEncoding(), holder.value());
+        Acquire acquisition = new Acquire(holder, new Body(type, holder.contentEncoding(), holder.value()));
         WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.LOCK,
-                options, new Write.Apply(new Acquire(lock), options.timeToLive() == null)));
+                options, new Write.Apply(acquisition, options.timeToLive() == null)));
         if (outcome instanceof Written written) {
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
         }

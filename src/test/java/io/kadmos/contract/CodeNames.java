@@ -38,7 +38,7 @@ final class CodeNames {
         CodeNames code = new CodeNames();
         code.constants();
         code.settings("kadmos", Class.forName("io.kadmos.config.settings.KadmosSettings"));
-        code.members("json key-event ", Class.forName("io.kadmos.http.watch.ChangeView"));
+        code.members("json key-event ", Class.forName("io.kadmos.http.common.KeyView"));
         for (Class<?> event : Class.forName("io.kadmos.http.events.EventMessage").getDeclaredClasses()) {
             if (event.isRecord()) {
                 code.members("json cluster-event " + hyphenated(event.getSimpleName()) + " ", event);

@@ -17,7 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class OpenApiDocument {
 
     /** Headers that depend on the value. */
-    private static final Set<String> SOMETIMES = Set.of("Content-Encoding", "Kadmos-Expires-At");
+    private static final Set<String> SOMETIMES = Set.of("Idempotent-Replayed", "Kadmos-Initial",
+            "Content-Encoding", "Kadmos-Expires-At");
 
     private final JsonMapper json = new JsonMapper();
     private final JsonNode document;

@@ -55,7 +55,7 @@ final class ParametersIT {
     }
 
     static Stream<Route> otherRoutes() {
-        return Stream.of(new Route("GET", "/kv/", "prefix after delimiter limit follow"),
+        return Stream.of(new Route("GET", "/kv/", "prefix after delimiter limit follow values"),
                 new Route("POST", "/kv/", "", LINES, "{\"get\":\"k\"}"),
                 new Route("GET", "/cluster", ""), new Route("GET", "/cluster/nodes", ""),
                 new Route("GET", "/cluster/routing-table", ""), new Route("GET", "/cluster/placement?key=k", ""),

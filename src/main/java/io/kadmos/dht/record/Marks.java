@@ -2,6 +2,7 @@ package io.kadmos.dht.record;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +21,9 @@ public final class Marks {
      * do not know it still evict the entry, and what they leave of its content type is a valid media type.
      */
     private static final String CACHE_WITH_OWN_TTL = "; " + CACHE;
+    /** Precedes {@link #LOCK}, and names one acquisition of the lock. */
+    private static final String LEASE = ";kadmos-lease=";
+    private static final Pattern LEASED = Pattern.compile(LEASE + "([0-9a-f]{16})" + LOCK + "$");
     private static final String FILE_TIME = ";kadmos-mtime=";
     private static final Pattern SECONDS = Pattern.compile("-?[0-9]{1,11}");
 
@@ -32,7 +36,22 @@ public final class Marks {
 
     /** The content type of a copy, which keeps the file time but is neither a lock nor a cache entry. */
     public static String ofCopy(String stored) {
-        return without(LOCK, withoutCache(stored));
+        return withoutLock(withoutCache(stored));
+    }
+
+    /** The content type of a lock with a lease, which has 16 hexadecimal digits. */
+    public static String ofLeasedLock(String type, String lease) {
+        return type + LEASE + lease + LOCK;
+    }
+
+    /** The lease of a lock that has one. */
+    public static Optional<String> lease(String stored) {
+        Matcher leased = LEASED.matcher(stored);
+        return leased.find() ? Optional.of(leased.group(1)) : Optional.empty();
+    }
+
+    private static String withoutLock(String stored) {
+        return stored.endsWith(LOCK) ? without(LOCK, LEASED.matcher(stored).replaceFirst(LOCK)) : stored;
     }
 
     /** The content type of a cache entry. A type of the maximum length has no space to record an own TTL. */
@@ -76,7 +95,7 @@ public final class Marks {
 
     /** The content type without any mark, so that a client cannot set one. */
     public static String removeAll(String type) {
-        String rest = without(LOCK, visible(type));
+        String rest = withoutLock(visible(type));
         return rest.length() == type.length() ? type : removeAll(rest.stripTrailing());
     }
 

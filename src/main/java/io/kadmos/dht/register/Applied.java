@@ -17,9 +17,16 @@ import io.kadmos.dht.record.Version;
  *     no longer known
  * @param value the result of a {@link Mutation.Effect.Update}; null for other writes. If a later write has replaced the
  *     value, it is known only to the request that produced it, and only if it is small
+ * @param isReplay whether an earlier request with the same operation ID applied the write, so that this one did nothing
  */
 public record Applied(Version version, boolean created, @Nullable Instant expiresAt, OptionalLong fence,
-        @Nullable Body value) {
+        @Nullable Body value, boolean isReplay) {
+
+    /** The effect of a write that this request has applied. */
+    public Applied(Version version, boolean created, @Nullable Instant expiresAt, OptionalLong fence,
+            @Nullable Body value) {
+        this(version, created, expiresAt, fence, value, false);
+    }
 
     /** The other parts may be null. */
     public Applied {

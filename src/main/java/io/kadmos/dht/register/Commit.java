@@ -3,6 +3,7 @@ package io.kadmos.dht.register;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.OpId;
 
 /**
@@ -11,6 +12,21 @@ import io.kadmos.dht.record.OpId;
  *
  * @param contentEncoding empty if the client sent none
  * @param timeToLive starts at the commit; null for none
+ * @param keepsExpiry whether a value that the key has passes its expiry on, so that the TTL applies to a new key only
  */
 public record Commit(OpId op, Conditions conditions, String contentType, String contentEncoding,
-        @Nullable Duration timeToLive) {}
+        @Nullable Duration timeToLive, boolean keepsExpiry) {
+
+    /** A commit that sets the expiry. */
+    public Commit(OpId op, Conditions conditions, String contentType, String contentEncoding,
+            @Nullable Duration timeToLive) {
+        this(op, conditions, contentType, contentEncoding, timeToLive, false);
+    }
+
+    /** The mutation that stores the manifest of the upload. */
+    public Mutation storing(Body manifest) {
+        return new Mutation(op, conditions, keepsExpiry
+                ? new Mutation.Effect.Update(_ -> new Mutation.Next.Value(manifest), timeToLive, true)
+                : new Mutation.Effect.Put(manifest, timeToLive));
+    }
+}

@@ -34,6 +34,16 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
         return entries.stream().mapToInt(entry -> BYTES_OF_ENTRY + BYTES_OF_CHARACTER * entry.name().length()).sum();
     }
 
+    /** The entries that are keys. */
+    public List<Found> keys() {
+        return entries.stream().filter(Found.class::isInstance).map(Found.class::cast).toList();
+    }
+
+    /** The names of the entries that are folders. */
+    public List<String> folders() {
+        return entries.stream().filter(Folder.class::isInstance).map(Entry::name).toList();
+    }
+
     /** A key or a folder. */
     public sealed interface Entry {
 

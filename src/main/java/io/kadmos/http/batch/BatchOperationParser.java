@@ -2,7 +2,6 @@ package io.kadmos.http.batch;
 
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -19,7 +18,6 @@ import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.value.ContentEncodings;
 import io.kadmos.service.value.ContentTypes;
-import io.kadmos.service.value.TimeToLive;
 import io.kadmos.service.value.ValueMembers;
 
 /**
@@ -69,11 +67,12 @@ final class BatchOperationParser {
     }
 
     private BatchOperation write(Key key, @Nullable Body value, LineMembers members) {
-        Duration timeToLive = value == null ? null : members.text("ttl").map(TimeToLive::parse).orElse(null);
+        Optional<String> ttl = value == null ? Optional.empty() : members.text("ttl");
         Optional<String> idempotencyKey = members.text("idempotencyKey").map(WriteOptions::checked);
         Optional<String> ifMatch = members.text("ifMatch");
         Conditions conditions = EntityTags.conditions(ifMatch, members.text("ifNoneMatch"));
-        return new BatchOperation.Write(key, value, new WriteOptions(conditions, idempotencyKey, timeToLive), ifMatch);
+        return new BatchOperation.Write(key, value, new WriteOptions(conditions, idempotencyKey, null).withTtlOfPut(ttl),
+ ifMatch);
     }
 
     private Body value(LineMembers members) {

@@ -124,6 +124,9 @@ final class BatchResultFormat {
         if (written.replicas() > 0) {
             members.put("replicas", written.durable() + "/" + written.replicas());
         }
+        if (applied.isReplay()) {
+            members.put("replayed", true);
+        }
         applied.fence().ifPresent(fence -> {
             members.put("fence", fence);
             members.put("fenceString", Long.toString(fence)); // a JSON parser may round numbers above 2^53

@@ -27,6 +27,9 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
         if (written.replicas() > 0) { // else a write-once key already had these bytes
             response.setHeader("Kadmos-Replicas", written.durable() + "/" + written.replicas());
         }
+        if (written.applied().isReplay()) {
+            response.setHeader("Idempotent-Replayed", "true");
+        }
         written.applied().fence().ifPresent(fence -> response.setHeader("Kadmos-Fence", Long.toString(fence)));
     }
 }

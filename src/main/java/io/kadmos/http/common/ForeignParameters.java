@@ -48,7 +48,8 @@ final class ForeignParameters {
             case "cas", "prevvalue" -> CONDITION;
             case "previndex" -> when(!is(OFF, name, query), CONDITION);
             case "prevexist" -> "send the header \"If-Match: *\" for true, or \"If-None-Match: *\" for false";
-            case "acquire", "release" -> when(stores, "use the methods LOCK and UNLOCK, under /kv/");
+            case "acquire", "release" -> when(stores, "use the methods LOCK and UNLOCK, under /kv/; to release a lease,"
+ + " POST ?unlock=LEASE");
             case "flags" -> when(stores && !is(OFF, name, query), "store flags in the value or in its Content-Type");
             case "recurse", "recursive" -> when(method.equals("DELETE") && !KeyPath.isOfWebDav(request)
                     && !is(OFF, name, query), "delete a folder with DELETE /dav/{folder}/");
@@ -56,7 +57,8 @@ final class ForeignParameters {
             case "refresh" -> when(stores && is(ON, name, query), "renew a key with POST ?touch&ttl=60s, under /kv/");
             case "value" -> when(method.equals("PUT") && request.getContentLengthLong() <= 0
                     && request.getHeader("Transfer-Encoding") == null, "send the value as the request body");
-            case "expiration", "expirationttl", "lease" -> when(!WITHOUT_EXPIRY.contains(method), EXPIRY);
+            case "expiration", "expirationttl" -> when(!WITHOUT_EXPIRY.contains(method), EXPIRY);
+            case "lease" -> when(!WITHOUT_EXPIRY.contains(method) && !method.equals("LOCK"), EXPIRY);
             case "atomic" -> when(request.getRequestURI().equals(KeyPath.PREFIX) && !is(OFF, name, query),
                     "a batch is not atomic, so keep what must change together in one key, and write it with If-Match");
             default -> null;

@@ -68,7 +68,15 @@ public record Query(@Nullable String raw) {
      * @throws Problem if a name is a near miss of a supported one, or asks for an effect of another operation
      */
     public Query of(Set<String> supported) {
-        names().forEach(name -> ParameterNames.check(name, supported));
+        return of(supported, Set.of());
+    }
+
+    /**
+     * Like {@link #of(Set)}, for an operation that gained parameters after its release. Their near misses stay ignored,
+     * because a program may already send one.
+     */
+    public Query of(Set<String> supported, Set<String> added) {
+        names().stream().filter(name -> !added.contains(name)).forEach(name -> ParameterNames.check(name, supported));
         return this;
     }
 

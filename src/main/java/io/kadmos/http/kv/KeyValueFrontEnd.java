@@ -124,6 +124,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
     private void post(Exchange exchange, String path) throws IOException {
         if (path.equals(paths.prefix())) {
             batches.handle(exchange);
+        } else if (Locks.isOfLease(new Query(exchange.request().getQueryString()))) {
+            locks.renewOrRelease(exchange, paths.parse(path));
         } else if (isUpdate(exchange.request())) {
             writes.update(exchange, paths.parse(path));
         } else {
@@ -140,7 +142,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
     }
 
     private static boolean isUpdate(HttpServletRequest request) {
-        return new Query(request.getQueryString()).hasFunction();
+        Query query = new Query(request.getQueryString());
+        return query.hasFunction() || Locks.isOfLease(query);
     }
 
     /** Class 1 is WebDAV without locking (RFC 4918 §18): LOCK and UNLOCK have the meaning that Terraform gives them. */

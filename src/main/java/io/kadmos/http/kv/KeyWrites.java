@@ -49,7 +49,8 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     private void store(Exchange exchange, Key key, @Nullable Problem ifEmpty) throws IOException {
         Query query = Query.checked(exchange.request(), PARAMETERS_OF_VALUES);
-        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), query.once("ttl"));
+        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty())
+                .withTtlOfPut(query.once("ttl"));
         Optional<String> lock = query.once("lockKey");
         if (lock.isPresent() && query.once("ID").isPresent()) {
             options = options.with(locks.fenced(exchange.requester(), key, options.conditions(),

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.id.Key;
@@ -24,20 +25,29 @@ import io.kadmos.http.common.ResponseBody;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.KeyValueService;
+import io.kadmos.service.LeaseService;
 import io.kadmos.service.LockService;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.value.Lease;
+import io.kadmos.service.value.TimeToLive;
 
-/** Handles LOCK and UNLOCK as Terraform's HTTP backend sends them. It accepts only the status 200. Thread-safe. */
+/**
+ * Handles LOCK and UNLOCK as Terraform's HTTP backend sends them, which accepts only the status 200, and the renewal
+ * and release of a lease. Those two use POST, because a node of version 0.4.0 would take a LOCK or UNLOCK with a new
+ * parameter for a plain one. Thread-safe.
+ */
 @Component
-record Locks(LockService locks, KeyValueService values, BodyReader bodies) {
+record Locks(LockService locks, LeaseService leases, KeyValueService values, BodyReader bodies) {
 
     private static final int XML_HEAD_BYTES = 1024;
     private static final Pattern WEBDAV_LOCK = Pattern.compile("<([\\w.-]+:)?lockinfo\\s[^>]*[\"']DAV:[\"']");
 
     void lock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        WriteOptions options = RequestHeaders.writeOptions(request, Query.checked(request, Set.of("ttl")).once("ttl"));
+        Query query = withoutLease(Query.checked(request, Set.of("ttl")));
+        WriteOptions options = RequestHeaders.writeOptions(request, query.once("ttl"));
+        boolean wantsLease = query.flag("lease");
         String contentType = RequestHeaders.contentType(request);
         String contentEncoding = RequestHeaders.contentEncoding(request);
         BodyRules.requireLength(request);
@@ -49,13 +59,58 @@ record Locks(LockService locks, KeyValueService values, BodyReader bodies) {
                 throw webDavUnsupported();
             }
             Body lock = new Body(contentType, contentEncoding, holder.get());
-            respond(exchange, key, locks.acquire(exchange.requester(), key, lock, options), exchange::stored);
+            if (wantsLease) {
+                LeaseService.Acquisition acquisition = leases.acquire(exchange.requester(), key, lock, options);
+                respond(exchange, key, acquisition.result(), written -> {
+                    exchange.stored(written);
+                    exchange.response().setHeader("Kadmos-Lease", acquisition.lease().text());
+                });
+            } else {
+                respond(exchange, key, locks.acquire(exchange.requester(), key, lock, options), exchange::stored);
+            }
         }
+    }
+
+    /** Whether a POST renews or releases a lease. Beside another function, these parameters have no meaning. */
+    static boolean isOfLease(Query query) {
+        return !query.hasFunction() && (query.once("renew").isPresent() || query.once("unlock").isPresent());
+    }
+
+    /** Handles {@code POST ?renew=LEASE&ttl=} and {@code POST ?unlock=LEASE}. */
+    void renewOrRelease(Exchange exchange, Key key) throws IOException {
+        HttpServletRequest request = exchange.request();
+        Query query = Query.checked(request, Set.of("renew", "unlock", "ttl"));
+        Optional<String> renew = query.once("renew");
+        Optional<String> unlock = query.once("unlock");
+        if (renew.isPresent() && (unlock.isPresent() || query.once("ttl").isEmpty())) {
+            throw new Problem(Kind.BAD_REQUEST, "a renewal must have \"ttl\" and no \"unlock\", as in"
+                    + " ?renew=LEASE&ttl=30s");
+        }
+        BodyRules.refuseBody(request);
+        Conditions conditions = RequestHeaders.conditionsOfMutation(request);
+        if (renew.isPresent()) {
+            exchange.stored(leases.renew(exchange.requester(), key, Lease.parse("renew", renew.get()),
+                    TimeToLive.parse(query.once("ttl").orElseThrow()), conditions));
+            exchange.response().setStatus(HttpServletResponse.SC_OK);
+        } else {
+            exchange.written(leases.release(exchange.requester(), key, Lease.parse("unlock", unlock.orElseThrow()),
+                    conditions), HttpServletResponse.SC_OK);
+        }
+    }
+
+    /** Ignoring a lease would turn a renewal into an acquisition, and a release into a forced unlock. */
+    private static Query withoutLease(Query query) {
+        if (Stream.of("lease", "renew", "unlock").flatMap(name -> query.once(name).stream())
+                .anyMatch(Lease::isWellFormed)) {
+            throw new Problem(Kind.BAD_REQUEST, "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST"
+                    + " ?unlock=LEASE");
+        }
+        return query;
     }
 
     void unlock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        var _ = Query.checked(request, Set.of("ttl")); // ignored, so that one URL serves LOCK and UNLOCK
+        var _ = withoutLease(Query.checked(request, Set.of("ttl"))); // ignores ttl, so one URL serves LOCK and UNLOCK
         if (request.getHeader("Lock-Token") != null) {
             throw webDavUnsupported();
         }

@@ -12,7 +12,7 @@ import io.kadmos.problem.Problem.Kind;
  *
  * @param limit the most keys and folders on a page
  */
-record ListingQuery(KeyRange range, int limit) {
+record ListingQuery(KeyRange range, int limit, boolean hasValues) {
 
     /** About one screen of keys. */
     static final int DEFAULT_LIMIT = 100;
@@ -22,11 +22,12 @@ record ListingQuery(KeyRange range, int limit) {
 
     /** Reads the parameters. @throws Problem if one is not valid, or not supported */
     static ListingQuery parse(Query query, int maxPageKeys) {
-        var _ = query.of(PARAMETERS).linearizable();
+        var _ = query.of(PARAMETERS, Set.of("values")).linearizable();
         KeyRange range = KeyRange.of(query.partOfKey("prefix"), query.partOfKey("delimiter"));
         String after = query.atMostAKey("after"); // a page may have said any text here
         return new ListingQuery(after.isEmpty() ? range : range.after(after),
-                query.once("limit").map(text -> limit(text, maxPageKeys)).orElse(Math.min(DEFAULT_LIMIT, maxPageKeys)));
+                query.once("limit").map(text -> limit(text, maxPageKeys)).orElse(Math.min(DEFAULT_LIMIT, maxPageKeys)),
+                query.flag("values"));
     }
 
     private static int limit(String text, int most) {

@@ -2,8 +2,8 @@ package io.kadmos.http.listing;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Collections;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
@@ -14,8 +14,10 @@ import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.ListingStreams;
 import io.kadmos.http.common.Query;
-import io.kadmos.http.listing.PageView.Line;
+import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.problem.Problem;
 import io.kadmos.service.KeyValueService;
+import io.kadmos.service.ListedValues;
 import io.kadmos.service.limits.Reserved;
 
 /**
@@ -23,7 +25,7 @@ import io.kadmos.service.limits.Reserved;
  * Thread-safe.
  */
 @Component
-public record Listings(KeyValueService service, ListingStreams pages, JsonMapper json) {
+public record Listings(KeyValueService service, ListingStreams pages, ListedValues values, JsonMapper json) {
 
     /** The content type of a stream. */
     static final String LINES = "application/x-ndjson";
@@ -37,29 +39,40 @@ public record Listings(KeyValueService service, ListingStreams pages, JsonMapper
         EntityTags.refuseConditions(request);
         response.setHeader("Vary", "Accept");
         response.setHeader("Cache-Control", "no-store");
-        if (!wantsLines(request)) {
-            try (Reserved<RangePage> page = service.list(exchange.requester(), query.range(), query.limit())) {
-                byte[] body = json.writeValueAsBytes(PageView.of(page.get()));
-                response.setContentType("application/json");
-                response.setContentLength(body.length);
-                response.getOutputStream().write(body);
-            }
-        } else {
+        PageFormat format = new PageFormat(json, exchange.requester(), query.hasValues() ? values : null);
+        if (wantsLines(request)) {
             long limit = parameters.once("limit").isPresent() ? query.limit() : Long.MAX_VALUE;
             response.setContentType(LINES);
             pages.stream(request, response, out -> {
-                pages.sendAll(query.range(), limit, exchange.requester(), page -> writeLines(page, out));
+                pages.sendAll(query.range(), limit, exchange.requester(), page -> format.writeLines(page, out));
                 return true;
             });
+            return;
+        }
+        try (Reserved<RangePage> page = service.list(exchange.requester(), query.range(), query.limit())) {
+            response.setContentType("application/json");
+            if (query.hasValues()) {
+                sendWithValues(page.get(), format, exchange);
+            } else {
+                ByteArrayOutputStream body = new ByteArrayOutputStream();
+                format.writeObject(page.get(), body);
+                response.setContentLength(body.size());
+                body.writeTo(response.getOutputStream());
+            }
         }
     }
 
-    private void writeLines(RangePage page, OutputStream out) throws IOException {
-        for (Line line : PageView.lines(page)) {
-            out.write(json.writeValueAsBytes(line));
-            out.write('\n');
+    /** The page may be too large to buffer. It needs no spool, because a truncated object is invalid JSON. */
+    private static void sendWithValues(RangePage page, PageFormat format, Exchange exchange) throws IOException {
+        try {
+            format.writeObject(page, exchange.response().getOutputStream());
+        } catch (Problem problem) {
+            if (!exchange.response().isCommitted()) {
+                exchange.response().resetBuffer();
+                throw problem;
+            }
+            ServedConnection.abortResponse(exchange.request());
         }
-        out.flush();
     }
 
     private static boolean wantsLines(HttpServletRequest request) {

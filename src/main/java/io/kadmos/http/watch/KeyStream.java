@@ -1,5 +1,6 @@
 package io.kadmos.http.watch;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,52 +19,57 @@ import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.limits.Admission;
 
-/** Streams key changes to one subscriber. One virtual thread writes; any thread may end the stream. */
+/**
+ * Streams key changes to one subscriber. One virtual thread writes; any thread may end the stream.
+ *
+ * <p>
+ * A stream with {@code initial} subscribes first and then lists the keys, so every key is either listed in its final
+ * state or reported as a change. It sends the waiting changes between the pages. Its resume position therefore stays
+ * fresh, however many keys there are.
+ */
 final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyStream.class);
     /** The maximum number of changes per write. */
-    private static final int BATCH = 16;
+    static final int BATCH = 16;
     /** After this long without an event the client is sent its position: proxies close idle connections at 60 s. */
     private static final long HEARTBEAT_NANOS = Duration.ofSeconds(20).toNanos();
     /** How often an idle stream checks whether its client has disconnected. */
     private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Parts parts;
-    private final WatchedKeys keys;
-    private final boolean hasValues;
+    private final Subject subject;
     private final ClientNetwork client;
-    private final Principal principal;
-    private final List<String> readable;
-
     private final SubscriberBuffer buffer;
+    /** Null unless the client asked for the current keys. */
+    private @Nullable MirrorPosition mirror;
     private boolean isReset;
     private volatile @Nullable EventStreamWriter writer;
 
     /** What all streams share. */
     @Component
     record Parts(Watches follows, @Qualifier("streamingSubscribers") SubscriberQuota followers, Messages messages,
-            Admission budget, WatchListener listener, Outages outages) {}
+            Admission budget, WatchListener listener, Outages outages, CurrentKeys current) {}
 
     /**
-     * A stream that has not begun.
+     * What a stream reports, and to whom.
      *
      * @param readable what the client may read; the stream ends when that is no longer so
      */
-    KeyStream(Parts parts, WatchedKeys keys, boolean hasValues, ClientNetwork client, Principal principal,
-            List<String> readable) {
+    record Subject(WatchedKeys keys, boolean hasValues, Principal principal, List<String> readable) {}
+
+    /** A stream that has not begun. */
+    KeyStream(Parts parts, Subject subject, ClientNetwork client, @Nullable MirrorPosition mirror) {
         this.parts = parts;
-        this.keys = keys;
-        this.hasValues = hasValues;
+        this.subject = subject;
         this.client = client;
-        this.principal = principal;
-        this.readable = readable;
+        this.mirror = mirror;
         this.buffer = new SubscriberBuffer(parts.budget(), parts.listener()::folded);
     }
 
     /** Subscribes, and waits until the subscription is live. @throws Problem if that fails or times out */
     void begin(long since, Duration deadline) {
-        buffer.begin(parts.follows(), keys, since);
+        buffer.begin(parts.follows(), subject.keys(), since);
         buffer.awaitLive(deadline);
     }
 
@@ -80,13 +86,53 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     @Override
     public void writeTo(EventStreamWriter out) throws IOException, InterruptedException {
         writer = out;
-        long position = buffer.position();
-        out.write(isReset ? parts.messages().reset(position) : parts.messages().opening(position));
+        String id = id(buffer.position());
+        out.write(isReset ? Messages.reset(id) : Messages.opening(id));
         try {
+            sendCurrentKeys(out);
             sendChanges(out);
         } catch (Problem e) {
             LOG.debug("ending a change stream: {}", e.getMessage());
+            if (e.kind() == Problem.Kind.NOT_APPLIED) {
+                out.write(Messages.notNow("the stream cannot advance: " + e.getMessage()));
+            }
         }
+    }
+
+    private void sendCurrentKeys(EventStreamWriter out) throws IOException, InterruptedException {
+        while (mirror != null && mirror.after() != null && !buffer.hasEnded()) {
+            MirrorPosition before = mirror;
+            String changes = parts.messages().ids().of(buffer.position());
+            mirror = before.after(
+                    parts.current().sendPage(subject, mirror.after(), name -> before.after(name).id(changes), out));
+            requirePermissions();
+            if (mirror.after() == null) {
+                out.write(Messages.synced(id(buffer.position())));
+            } else {
+                out.write(Messages.position(id(buffer.position())));
+                sendWaitingChanges(out);
+            }
+        }
+    }
+
+    /** Sends no more than the buffer can hold, so that constant writes cannot keep the listing from ending. */
+    private void sendWaitingChanges(EventStreamWriter out) throws IOException, InterruptedException {
+        for (int sent = 0; sent < PendingChanges.MAX; sent += changesPerWrite()) {
+            List<KeyChange> changes = buffer.take(changesPerWrite());
+            if (changes.isEmpty()) {
+                return;
+            }
+            send(out, changes);
+        }
+    }
+
+    private int changesPerWrite() {
+        return subject.hasValues() ? 1 : BATCH;
+    }
+
+    private String id(long position) {
+        String ofChanges = parts.messages().ids().of(position);
+        return mirror == null ? ofChanges : mirror.id(ofChanges);
     }
 
     private void sendChanges(EventStreamWriter out) throws IOException, InterruptedException {
@@ -100,7 +146,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
                         + "; resume on another node"));
                 return;
             }
-            List<KeyChange> changes = buffer.take(hasValues ? 1 : BATCH);
+            List<KeyChange> changes = buffer.take(changesPerWrite());
             if (!changes.isEmpty()) {
                 send(out, changes);
                 writtenNanos = System.nanoTime();
@@ -108,7 +154,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
                 return;
             } else if (System.nanoTime() - writtenNanos >= HEARTBEAT_NANOS) {
                 requirePermissions();
-                out.write(parts.messages().position(buffer.position()));
+                out.write(Messages.position(id(buffer.position())));
                 writtenNanos = System.nanoTime();
             }
         }
@@ -116,7 +162,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     /** A stream of one key still receives its changes while only other slots lack a quorum. */
     private boolean isOfAnAvailableKey() {
-        return keys instanceof WatchedKeys.One(var key) && parts.messages().canRead(principal, key);
+        return subject.keys() instanceof WatchedKeys.One(var key) && parts.messages().canRead(subject.principal(), key);
     }
 
     /** All streams poll at the same moment, which saves most of the cost of waking their threads. */
@@ -128,10 +174,13 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     private void send(EventStreamWriter out, List<KeyChange> changes) throws IOException, InterruptedException {
         requirePermissions();
         boolean isSent = true;
-        if (hasValues) {
-            isSent = parts.messages().sendWithValue(principal, changes.getFirst(), out);
+        if (subject.hasValues()) {
+            KeyChange change = changes.getFirst();
+            isSent = parts.messages().sendWithValue(subject.principal(), change, id(change.position()), out);
         } else {
-            out.write(parts.messages().of(changes));
+            ByteArrayOutputStream events = new ByteArrayOutputStream();
+            changes.forEach(change -> events.writeBytes(parts.messages().of(change, id(change.position()))));
+            out.write(events.toByteArray());
         }
         buffer.sent(changes.getLast());
         if (isSent) {
@@ -143,7 +192,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     /** Checks that the readable prefixes are unchanged. @throws Problem if they differ in any way */
     private void requirePermissions() {
-        if (!principal.readable().equals(readable)) {
+        if (!subject.principal().readable().equals(subject.readable())) {
             throw new Problem(Problem.Kind.FORBIDDEN, "the permissions of the token have changed");
         }
     }

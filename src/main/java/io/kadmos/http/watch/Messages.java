@@ -4,10 +4,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -19,11 +20,13 @@ import io.kadmos.dht.register.KeyChange.Kind;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
+import io.kadmos.http.common.KeyView;
 import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.ClusterService;
 import io.kadmos.service.KeyValueService;
+import io.kadmos.service.ListedValues;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.Reserved;
 
@@ -31,8 +34,7 @@ import io.kadmos.service.limits.Reserved;
 @Component
 final class Messages {
 
-    /** Clients must GET larger values, because each subscriber holds a whole event in memory. */
-    static final int MAX_VALUE_BYTES = 64 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger(Messages.class);
     /** The client's reconnection delay. */
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LATER = Duration.ofSeconds(5);
@@ -50,17 +52,22 @@ final class Messages {
     }
 
     /** The start of a stream, which gives the client a resume position before the first event. */
-    byte[] opening(long position) {
-        return ascii("retry: " + RETRY.toMillis() + "\n" + id(position) + "\n");
+    static byte[] opening(String id) {
+        return ascii("retry: " + RETRY.toMillis() + "\nid: " + id + "\n\n");
     }
 
     /**
      * The beginning of a stream that could not resume. The event and the new ID are one message, so a client cannot
      * store the ID without receiving the event.
      */
-    byte[] reset(long position) {
-        return ascii("retry: " + RETRY.toMillis() + "\n" + id(position)
-                + "event: reset\ndata: {\"reason\":\"too-old\"}\n\n");
+    static byte[] reset(String id) {
+        return ascii("retry: " + RETRY.toMillis() + "\nid: " + id
+                + "\nevent: reset\ndata: {\"reason\":\"too-old\"}\n\n");
+    }
+
+    /** The end of the current keys. */
+    static byte[] synced(String id) {
+        return ascii("id: " + id + "\nevent: synced\ndata: {}\n\n");
     }
 
     /** The event IDs of this node's cluster. @throws Problem if the node has not joined a cluster yet */
@@ -80,15 +87,14 @@ final class Messages {
     }
 
     /** A message that only advances the resume position. */
-    byte[] position(long position) {
-        return ascii(id(position) + "\n");
+    static byte[] position(String id) {
+        return ascii("id: " + id + "\n\n");
     }
 
-    /** Changes without values. */
-    byte[] of(List<KeyChange> changes) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        changes.forEach(change -> out.writeBytes(message(change, false)));
-        return out.toByteArray();
+    /** A change without its value. */
+    byte[] of(KeyChange change, String id) {
+        Found found = change.value();
+        return message(change.kind(), found == null ? KeyView.gone(change.key()) : KeyView.of(found), id);
     }
 
     /**
@@ -96,24 +102,28 @@ final class Messages {
      * cannot be read now. Returns false and sends nothing if the key no longer exists: its next change reports whether
      * it was deleted or expired.
      */
-    boolean sendWithValue(Principal principal, KeyChange change, EventStreamWriter writer)
+    boolean sendWithValue(Principal principal, KeyChange change, String id, EventStreamWriter writer)
             throws IOException, InterruptedException {
         Found found = change.value();
-        if (found == null || found.bytes() > MAX_VALUE_BYTES) {
-            writer.write(message(change, true));
+        if (found == null) {
+            writer.write(of(change, id));
             return true;
         }
-        try (Reserved<Optional<Read.Value>> read = service.open(new Requester(principal), change.key(),
-                Consistency.LINEARIZABLE)) {
-            if (read.get().isPresent()) {
-                writer.write(message(Kind.PUT, ChangeView.of(change.key(), read.get().get(), MAX_VALUE_BYTES),
-                        change.position()));
+        if (found.bytes() <= ListedValues.MAX_VALUE_BYTES) {
+            try (Reserved<Optional<Read.Value>> read = service.open(new Requester(principal), change.key(),
+                    Consistency.LINEARIZABLE)) {
+                if (read.get().isPresent()) {
+                    Found current = Found.of(change.key(), read.get().get());
+                    writer.write(message(Kind.PUT, KeyView.withValue(current,
+                            current.bytes() > ListedValues.MAX_VALUE_BYTES ? null : read.get().get().body()), id));
+                }
+                return read.get().isPresent();
+            } catch (Problem e) {
+                LOG.debug("omitting the value of a change event: {}", e.getMessage());
             }
-            return read.get().isPresent();
-        } catch (Problem _) { // the event says that the value is omitted
-            writer.write(message(change, true));
-            return true;
         }
+        writer.write(message(change.kind(), KeyView.withValue(found, null), id));
+        return true;
     }
 
     /** Reads a key, and returns whether the read succeeded. */
@@ -126,23 +136,14 @@ final class Messages {
         }
     }
 
-    private byte[] message(KeyChange change, boolean isValueWanted) {
-        Found found = change.value();
-        return message(change.kind(),
-                found == null ? ChangeView.gone(change.key()) : ChangeView.of(found, isValueWanted), change.position());
-    }
-
-    private byte[] message(Kind kind, ChangeView view, long position) {
+    /** An event about a key. */
+    byte[] message(Kind kind, KeyView view, String id) {
         byte[] data = json.writeValueAsBytes(view);
         ByteArrayOutputStream out = new ByteArrayOutputStream(data.length + 64);
-        out.writeBytes(ascii(id(position) + "event: " + kind.name().toLowerCase(Locale.ROOT) + "\ndata: "));
+        out.writeBytes(ascii("id: " + id + "\nevent: " + kind.name().toLowerCase(Locale.ROOT) + "\ndata: "));
         out.writeBytes(data);
         out.writeBytes(ascii("\n\n"));
         return out.toByteArray();
-    }
-
-    private String id(long position) {
-        return "id: " + ids().of(position) + "\n";
     }
 
     private static byte[] ascii(String text) {

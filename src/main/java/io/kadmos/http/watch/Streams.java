@@ -5,7 +5,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.access.ClientNetwork;
@@ -50,10 +51,12 @@ public final class Streams {
         ClientNetwork client = ClientNetwork.of(request.getRemoteAddr());
         List<String> readable = principal.readable();
         WatchedKeys followed = query.keys(principal, readable);
+        if (query.wantsInitial()) {
+            response.setHeader("Kadmos-Initial", "true"); // version 0.4.0 ignores the parameter, and omits this
+        }
         try {
-            resumeOrReset(query, () -> new KeyStream(parts, followed, query.hasValues(), client, principal, readable),
-                    request,
-                    response);
+            resumeOrReset(query, followed, mirror -> new KeyStream(parts,
+                    new KeyStream.Subject(followed, query.hasValues(), principal, readable), client, mirror), exchange);
         } catch (Problem problem) {
             if (problem.kind() != Kind.NOT_APPLIED || !isEventSource(request)) {
                 throw problem;
@@ -68,31 +71,36 @@ public final class Streams {
         return EventStreamWriter.CONTENT_TYPE.equals(request.getHeader("Accept"));
     }
 
-    private void resumeOrReset(WatchQuery query, Supplier<KeyStream> streams, HttpServletRequest request,
-            HttpServletResponse response) throws IOException {
+    private void resumeOrReset(WatchQuery query, WatchedKeys followed,
+            Function<@Nullable MirrorPosition, KeyStream> streams, Exchange exchange) throws IOException {
+        MirrorPosition start = query.wantsInitial() ? MirrorPosition.start(followed) : null;
+        MirrorPosition resumed = start == null ? null : query.since().flatMap(MirrorPosition::parse).orElse(null);
+        long since = resumed != null ? resumed.changes() : query.since().map(ResumeToken::parse).orElse(WatchHandle.NOW);
         try {
-            if (parts.messages().ids().isForeign(query.since())) {
+            if (parts.messages().ids().isForeign(since)) {
                 throw new Problem(Kind.TOO_OLD, "the event ID was issued by another cluster; reconnect without it,"
                         + " then list the keys");
             }
-            begin(streams.get(), query.since(), request, response);
+            if (start != null && query.since().isPresent() && (resumed == null || resumed.scope() != start.scope())) {
+                throw new Problem(Kind.TOO_OLD, "the event ID was issued for other keys");
+            }
+            begin(streams.apply(resumed != null ? resumed : start), since, exchange);
         } catch (Problem problem) {
-            if (problem.kind() != Kind.TOO_OLD || !query.wantsReset()) {
+            if (problem.kind() != Kind.TOO_OLD || !(query.wantsReset() || query.wantsInitial())) {
                 throw problem;
             }
-            KeyStream fresh = streams.get();
+            KeyStream fresh = streams.apply(start);
             fresh.announceReset();
-            begin(fresh, WatchHandle.NOW, request, response);
+            begin(fresh, WatchHandle.NOW, exchange);
         }
     }
 
-    private void begin(KeyStream stream, long since, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
+    private void begin(KeyStream stream, long since, Exchange exchange) throws IOException {
         parts.followers().enter(stream);
         boolean hasBegun = false;
         try {
             stream.begin(since, deadline);
-            EventStreamWriter.start(request, response, stream);
+            EventStreamWriter.start(exchange.request(), exchange.response(), stream);
             hasBegun = true;
         } finally {
             if (!hasBegun) {

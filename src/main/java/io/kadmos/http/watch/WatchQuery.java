@@ -11,7 +11,6 @@ import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
-import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.KeyPath;
@@ -25,9 +24,11 @@ import io.kadmos.problem.Problem.Kind;
  * @param key the only key; null to watch a prefix
  * @param hasValues whether events include values
  * @param wantsReset whether an ID that cannot be resumed yields a {@code reset} event instead of 410
- * @param since the resume position
+ * @param wantsInitial whether the stream begins with the current keys
+ * @param since the last event ID
  */
-record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, long since) {
+record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, boolean wantsInitial,
+        Optional<String> since) {
 
     private static final Set<String> OF_ONE = Set.of("follow", "values", "reset", "since", "lastEventId");
     private static final Set<String> OF_MANY = Set.of("follow", "values", "reset", "since", "lastEventId", "prefix");
@@ -42,7 +43,7 @@ record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean w
         Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")).filter(id -> !id.isEmpty())
                 .or(() -> query.once("lastEventId").filter(id -> !id.isEmpty())).or(() -> query.once("since"));
         return new WatchQuery(isOfMany ? null : keys.parse(request.getRequestURI()), query.partOfKey("prefix"),
-                flag(query, "values"), flag(query, "reset"), since.map(ResumeToken::parse).orElse(WatchHandle.NOW));
+                flag(query, "values"), flag(query, "reset"), query.flag("initial"), since);
     }
 
     /** The keys of a client that may read those with these prefixes. @throws Problem if it may read none */

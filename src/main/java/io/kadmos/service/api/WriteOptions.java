@@ -9,20 +9,22 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.TimeToLive;
 
 /**
  * What a client can specify for any write. Writes with the same idempotency key, kind and key are applied once.
  *
  * @param movedFrom the key that will be deleted after this write, if the write is a part of a move
+ * @param keepsExpiry whether a put replaces an existing value without changing its expiry
  */
 public record WriteOptions(Conditions conditions, Optional<String> idempotencyKey, @Nullable Duration timeToLive,
-        @Nullable Key movedFrom) {
+        @Nullable Key movedFrom, boolean keepsExpiry) {
 
     public static final WriteOptions NONE = new WriteOptions(Conditions.NONE, Optional.empty(), null);
     private static final int MAX_LENGTH = 64;
 
     public WriteOptions(Conditions conditions, Optional<String> idempotencyKey, @Nullable Duration timeToLive) {
-        this(conditions, idempotencyKey, timeToLive, null);
+        this(conditions, idempotencyKey, timeToLive, null, false);
     }
 
     /** The options of a write that requires the version that was read, or that the key is still absent. */
@@ -31,15 +33,29 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
     }
 
     public WriteOptions with(Conditions others) {
-        return new WriteOptions(others, idempotencyKey, timeToLive, movedFrom);
+        return new WriteOptions(others, idempotencyKey, timeToLive, movedFrom, keepsExpiry);
     }
 
     public WriteOptions withTimeToLive(@Nullable Duration other) {
-        return new WriteOptions(conditions, idempotencyKey, other, movedFrom);
+        return new WriteOptions(conditions, idempotencyKey, other, movedFrom, keepsExpiry);
     }
 
     public WriteOptions withMovedFrom(@Nullable Key source) {
-        return new WriteOptions(conditions, idempotencyKey, timeToLive, source);
+        return new WriteOptions(conditions, idempotencyKey, timeToLive, source, keepsExpiry);
+    }
+
+    /** The options of a put that keeps the expiry, and therefore requires the key to exist. */
+    private WriteOptions keepingExpiry() {
+        return new WriteOptions(conditions.ifMatch() == null
+                ? new Conditions(new Conditions.Tags.Any(), conditions.ifNoneMatch())
+                : conditions, idempotencyKey, null, movedFrom, true);
+    }
+
+    /** The options of a put, with its {@code ttl} as the client wrote it. @throws Problem if that is malformed */
+    public WriteOptions withTtlOfPut(Optional<String> ttl) {
+        return ttl.filter(TimeToLive.KEEP::equals).isPresent()
+                ? keepingExpiry()
+                : withTimeToLive(ttl.map(TimeToLive::parse).orElse(null));
     }
 
     /** Validates and returns an Idempotency-Key. @throws Problem if it is malformed */

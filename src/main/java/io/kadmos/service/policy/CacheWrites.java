@@ -33,7 +33,10 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
             case Write.Put(var body) -> store.write(write.with(new Write.Put(marked(body, hasOwnTtl))));
             case Write.Upload(var content) -> {
                 try (var _ = memory.admitStream()) {
-                    yield store.write(write.with(CheckedUpload.of(content, marked(content.contentType(), hasOwnTtl),
+                    String type = write.options().keepsExpiry() // it already has the mark of the value it replaces
+                            ? content.contentType()
+                            : marked(content.contentType(), hasOwnTtl);
+                    yield store.write(write.with(CheckedUpload.of(content, type,
                             (_, _) -> awaitSpace(write.requester()))));
                 }
             }
@@ -56,7 +59,7 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
         return Representation.retyped(body, type -> marked(type, hasOwnTtl));
     }
 
-    private static String marked(String contentType, boolean hasOwnTtl) {
+    static String marked(String contentType, boolean hasOwnTtl) {
         String marked = Marks.ofCacheEntry(contentType, hasOwnTtl);
         if (marked.length() > Body.MAX_CONTENT_TYPE) {
             throw new Problem(Kind.BAD_REQUEST, "in a cache, Content-Type must be at most "

@@ -108,6 +108,12 @@ public final class PolicyEnforcer {
 
     private WriteOutcome enforce(@Nullable Policy policy, Write write) throws IOException {
         FormerCacheUpdate.Writer writer = each -> policy == null ? store.write(each) : write(policy, each);
+        if (write.options().keepsExpiry() && write.change() instanceof Write.Put(var body)) {
+            return enforce(policy, KeptExpiry.asUpdate(write, body));
+        }
+        if (write.options().keepsExpiry() && write.change() instanceof Write.Upload(var content)) {
+            return new KeptExpiry(store).upload(write, content, policy != null && policy.isCache(), writer);
+        }
         WriteOutcome outcome = write.change() instanceof Write.Apply update && !write.kind().equals(Write.LOCK)
                 && (policy == null || !policy.isCache())
                         ? FormerCacheUpdate.write(write, update, writer)
@@ -132,7 +138,7 @@ public final class PolicyEnforcer {
                     + " be read and deleted");
         }
         if (policy.isWriteOnce(write.key()) && !isMarker) {
-            if (write.options().timeToLive() != null) {
+            if (write.options().timeToLive() != null || write.options().keepsExpiry()) {
                 throw WriteOnce.violation(policy, "its keys cannot have a TTL");
             }
             return writeOnce.write(policy, policy.withDefaultTtl(write));
@@ -153,7 +159,7 @@ public final class PolicyEnforcer {
 
     /** Starts a write. A policy takes several steps, so it gets a thread. */
     public PendingOperation<WriteOutcome> begin(Write write) {
-        if (policies.of(write.key()) == null) {
+        if (policies.of(write.key()) == null && !write.options().keepsExpiry()) {
             return store.begin(write);
         }
         Requester detached = write.requester().detached(write.requester().trace());

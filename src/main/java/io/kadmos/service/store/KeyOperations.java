@@ -121,7 +121,7 @@ public final class KeyOperations {
         }
         return large.write(write.requester(), write.key(), content.length(), content.bytes(),
                 () -> new Commit(operationIds.of(write), options.conditions(), content.contentType(),
-                        content.contentEncoding(), options.timeToLive()));
+                        content.contentEncoding(), options.timeToLive(), options.keepsExpiry()));
     }
 
     /** Reads a key. @throws Problem if that fails */

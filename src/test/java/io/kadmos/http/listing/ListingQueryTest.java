@@ -18,10 +18,10 @@ final class ListingQueryTest {
 
     @Test
     void everyParameterMayBeLeftOut() {
-        assertThat(parse(null)).isEqualTo(new ListingQuery(KeyRange.of("", ""), 100));
+        assertThat(parse(null)).isEqualTo(new ListingQuery(KeyRange.of("", ""), 100, false));
         assertThat(ListingQuery.parse(new Query(null), 7).limit()).isEqualTo(7);
         assertThat(parse("prefix=caf%C3%A9+&delimiter=%2F&after=&limit=500"))
-                .isEqualTo(new ListingQuery(KeyRange.of("caf\u00e9 ", "/"), 500));
+                .isEqualTo(new ListingQuery(KeyRange.of("caf\u00e9 ", "/"), 500, false));
     }
 
     @Test

@@ -145,8 +145,7 @@ public final class UploadRun {
         UploadId upload = Objects.requireNonNull(id);
         Manifest manifest = new Manifest(upload, Math.toIntExact(length), settings.chunkBytes(), commit.contentType(),
                 commit.contentEncoding());
-        Mutation put = new Mutation(commit.op(), commit.conditions(),
-                new Effect.Put(manifest.body(), commit.timeToLive()));
+        Mutation put = commit.storing(manifest.body());
         CommitGuard guard = new CommitGuard(upload.recordKey(), new UploadRecord(State.OPEN, key).body());
         isCommitting = true;
         registers.commit(key, put, guard, call, outcome -> {

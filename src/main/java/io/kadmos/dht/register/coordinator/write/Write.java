@@ -1,7 +1,9 @@
 package io.kadmos.dht.register.coordinator.write;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,6 +71,9 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     private @Nullable Body base;
     /** Each round's result for a small update. Any of them may be chosen, and overwritten before that is known. */
     private final Map<Version, Made> small = new HashMap<>();
+
+    /** The versions that the rounds of this write have proposed. */
+    private final List<Version> proposedVersions = new ArrayList<>(1);
 
     /** The input of a function, which is null if there was no value, and its result. */
     private record Made(@Nullable Body base, Body value) {}
@@ -218,7 +223,7 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         AppliedOp found = idempotencyRecords.found();
         if (found != null) {
             return new Decision.Resolution(new Result.Done(new Applied(found.version(), found.created(), null,
-                    OptionalLong.empty(), null)));
+                    OptionalLong.empty(), null, isReplay(found))));
         }
         if (mutation.op().isKeyed() && hasDroppedRecentWrite(history, now) && !idempotencyRecords.isSoughtIn(ballot)) {
             return new Decision.FindIdempotencyRecord(mutation.op());
@@ -319,6 +324,7 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
                 ? behind.history().timedFrom(HybridClock.time(behind.accepted().hlc()))
                 : behind.history();
         markSent(behind.accepted(), chain.chainCount());
+        proposedVersions.add(version);
         WriteHistory next = chain.push(write);
         fenceStep = next.fenceStep();
         RecordHeader header = behind.with(next);
@@ -376,7 +382,12 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         Body there = stillThere && isMade ? current.body() : null;
         Made made = small.get(own.version());
         return new Applied(own.version(), own.created(), stillThere ? current.expiry() : null, OptionalLong.of(fence),
-                made == null ? there : made.value);
+                made == null ? there : made.value, isReplay(own));
+    }
+
+    /** Whether an entry with the operation ID of this write stems from an earlier request of the client. */
+    private boolean isReplay(AppliedOp own) {
+        return mutation.op().isKeyed() && !proposedVersions.contains(own.version());
     }
 
     /** Whether the mutation may have dropped out of the history (protocol.md R12). */

@@ -1,0 +1,158 @@
+package io.kadmos.service;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Action;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Marks;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Refused;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.store.Results;
+import io.kadmos.service.store.Write;
+import io.kadmos.service.value.Lease;
+
+/**
+ * Locks with a {@link Lease}. Their renewal and release are safe to retry, and fail once the lock has been lost.
+ * Thread-safe; blocks.
+ */
+@Component
+public final class LeaseService {
+
+    /** A release starts again only if the lock was renewed between its read and its delete. */
+    private static final int MAX_ATTEMPTS = 16;
+    private static final int MAX_CONTENT_TYPE = Body.MAX_CONTENT_TYPE - 1
+            - Marks.ofLeasedLock("", new Lease(0).text()).length();
+
+    private final LockService locks;
+    private final KeyOperations store;
+    private final Results results;
+    private final RandomGenerator random = new SecureRandom();
+
+    LeaseService(LockService locks, KeyOperations store, GatewaySettings settings) {
+        this.locks = locks;
+        this.store = store;
+        this.results = new Results(settings.maxValueBytes());
+    }
+
+    /** The result of an acquisition, and the lease that the client has if the result is a success. */
+    public record Acquisition(Reserved<LockService.Result> result, Lease lease) {}
+
+    /** Writes a lock again. It takes no further space, so neither a policy nor a full disk can end a lease. */
+    private record Renew(Lease lease) implements Mutation.Function, Refused.Reason {
+
+        @Override
+        public Mutation.Next apply(@Nullable Body present) {
+            return present != null && lease.isOn(present)
+                    ? new Mutation.Next.Value(present)
+                    : new Mutation.Next.None(this);
+        }
+
+        @Override
+        public boolean needsFreeSpace() {
+            return false;
+        }
+    }
+
+    /** Acquires a lock with a new lease, unless the holder already has the lock with a lease. */
+    public Acquisition acquire(Requester requester, Key key, Body holder, WriteOptions options) throws IOException {
+        // A recognized retry must name the lease of the first attempt, even if that lease has ended.
+        Lease offered = new Lease(options.idempotencyKey().map(given -> OperationIds.hash(given, "LEASE", key).high())
+                .orElseGet(random::nextLong));
+        String type = offered.addTo(holder.contentType()).orElseThrow(() -> new Problem(Kind.BAD_REQUEST,
+                "the Content-Type of a lock with a lease must be at most " + MAX_CONTENT_TYPE + " bytes"));
+        Reserved<LockService.Result> result = locks.acquire(requester, key, holder, type, options);
+        if (!(result.get() instanceof LockService.Done(var written)) || written.applied().created()) {
+            return new Acquisition(result, offered);
+        }
+        Optional<Lease> granted = written.applied().value() != null
+                ? Lease.of(written.applied().value())
+                : leaseOfHolder(requester, key, holder);
+        return new Acquisition(result, granted.orElse(offered));
+    }
+
+    /** Finds the lease after a write whose value has already been replaced, as by a repetition of the request. */
+    private Optional<Lease> leaseOfHolder(Requester requester, Key key, Body holder) {
+        try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
+            return found.get().map(Read.Value::body).filter(body -> body.value().equals(holder.value()))
+                    .flatMap(Lease::of);
+        } catch (Problem problem) { // the lock has been written, so the failure must not say "not applied"
+            throw new Problem(Kind.OUTCOME_UNKNOWN, "the lock was acquired, but its lease could not be read ("
+                    + problem.getMessage() + "); repeat the request").with("retryable", true);
+        }
+    }
+
+    /** Sets a new TTL. @throws Problem if the lease has ended */
+    public Written renew(Requester requester, Key key, Lease lease, Duration timeToLive, Conditions conditions)
+            throws IOException {
+        return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
+            WriteOutcome outcome = store.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, "RENEW",
+                    new WriteOptions(conditions, Optional.empty(), timeToLive),
+                    new Write.Apply(new Renew(lease), false)));
+            if (outcome instanceof Refused) {
+                throw lost();
+            }
+            return results.written(outcome, true);
+        });
+    }
+
+    /** Deletes the lock. @throws Problem if the lease has ended in any other way than by such a release */
+    public Written release(Requester requester, Key key, Lease lease, Conditions conditions) throws IOException {
+        return new AuditedOperation(requester, Action.UPDATE, key, "UNLOCK").write(() -> {
+            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+                Written written = tryRelease(requester.whileAllowed(Action.UPDATE, key), key, lease, conditions);
+                if (written != null) {
+                    return written;
+                }
+            }
+            throw Outcomes.notApplied(NotApplied.Reason.OVERLOADED);
+        });
+    }
+
+    /**
+     * The lease serves as the idempotency key. The delete is sent even if the lease has ended, because only a write
+     * recognizes a retry. Returns null if the key changed after it was read.
+     */
+    private @Nullable Written tryRelease(Requester requester, Key key, Lease lease, Conditions conditions)
+            throws IOException {
+        Optional<Version> held;
+        try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
+            held = found.get().filter(value -> lease.isOn(value.body())).map(Read.Value::version);
+        }
+        WriteOutcome outcome = store.write(new Write(requester, key, "RELEASE", new WriteOptions(
+                held.isPresent() ? conditions.andUnchanged(held) : Conditions.NEVER, Optional.of(lease.text()), null),
+                new Write.Delete()));
+        if (outcome instanceof PreconditionFailed && held.isEmpty()) {
+            throw lost();
+        }
+        return outcome instanceof PreconditionFailed && conditions.hold(held) ? null : results.written(outcome, true);
+    }
+
+    private static Problem lost() {
+        return new Problem(Kind.LOCK_LOST, "the lock is no longer held with this lease, and another client may have"
+                + " held it since; stop the work that it protects");
+    }
+}
