@@ -39,7 +39,8 @@ record AuditRules(List<JsonNode> lines) {
         // Exception: a write whose outcome is unknown is logged as such, and its retry has a line of its own.
         boolean isUnknown = exchange.hasMetFault && exchange.step.fault() == Fault.UNKNOWN
                 && own.stream().anyMatch(line -> is(line, "unknown"));
-        boolean isRetry = exchange.request.options().idempotencyKey() != null && exchange.isInterleaved;
+        boolean isRetry = exchange.isInterleaved
+ && (exchange.request.options().idempotencyKey() != null || exchange.request.kind() == Kind.RELEASE);
         require(isUnknown || ((found.size() == 1 || (isRetry && found.size() == 2))
                 && (is(found.getFirst(), "applied") || (is(found.getFirst(), "unknown") && !exchange.hasSucceeded()))),
                 "each change has exactly one audit line", change + " by " + exchange + " has " + lines);
@@ -56,7 +57,7 @@ record AuditRules(List<JsonNode> lines) {
         boolean isWhole = request.kind() == Kind.IMPORT || request.kind().isTransfer()
                 || (request.kind() == Kind.DELETE && request.isDav());
         return isBy(line, exchange) && exchange.hasSucceeded() && (request.options().idempotencyKey() != null
-                || (isWhole && (request.kind() == Kind.IMPORT || !exchange.changes.isEmpty())
+                || request.kind() == Kind.RELEASE || (isWhole && (request.kind() == Kind.IMPORT || !exchange.changes.isEmpty())
                         && line.path("operation").asString().equals(Wire.method(request.kind()))));
     }
 

@@ -65,10 +65,11 @@ record ChangeRules(Exchange exchange, Change change) {
         boolean isUndone = operation.kind().isTransfer()
                 && change.key().equals(Request.asFolder(operation.destination()))
                 && change.before() != null && change.before().isUnfinishedMarker();
-        boolean deletes = isSourceMarker(operation) || (change.after() == null && operation.kind() != Kind.UNLOCK);
+        boolean deletes = isSourceMarker(operation) || (change.after() == null && operation.kind() != Kind.UNLOCK
+ && operation.kind() != Kind.RELEASE);
         requirePermission(deletes && !isUndone ? "delete" : "write");
         Policy policy = file.of(change.key());
-        if (change.after() != null) {
+        if (change.after() != null && operation.kind() != Kind.RENEW) { // exception: no policy ends a lease
             checkProtection(operation, policy);
         }
         if (operation.kind().isTransfer()) {
@@ -79,7 +80,10 @@ record ChangeRules(Exchange exchange, Change change) {
             case PUT, POST -> stored(operation.body().whole(), operation.options().ttl(), policy);
             case MKCOL -> change.before() == null ? stored("", null, policy) : refuse("MKCOL replaces nothing");
             case ADD, APPEND, TOUCH, PATCH -> updated(operation, policy);
-            case LOCK -> locked(operation);
+            case KEEP -> replaced(operation, policy);
+            case LOCK, LEASE -> locked(operation);
+            case RENEW -> updated(operation, policy);
+            case RELEASE -> change.after() == null ? null : refuse("a release stores nothing");
             case UNLOCK -> unlocked(operation);
             case DELETE -> change.after() == null ? null : refuse("a delete stores nothing");
             default -> refuse("a read changes nothing");
@@ -98,7 +102,7 @@ record ChangeRules(Exchange exchange, Change change) {
     private void checkProtection(Request operation, Policy policy) {
         require(policy.type() != Mode.ARCHIVE, "clients cannot write to a history", this);
         boolean keepsBytes = change.before() == null || change.before().content().equals(change.after().content());
-        require(policy.type() != Mode.WRITE_ONCE || (keepsBytes && operation.kind() != Kind.LOCK
+        require(policy.type() != Mode.WRITE_ONCE || (keepsBytes && !operation.kind().isLock()
                 && operation.options().ttl() == null), "a write-once key keeps its value", this);
     }
 
@@ -130,13 +134,15 @@ record ChangeRules(Exchange exchange, Change change) {
     }
 
     private Origin updated(Request operation, Policy policy) {
-        requirePermission("read");
+        if (operation.kind() != Kind.KEEP) {
+            requirePermission("read");
+        }
         Value before = change.before();
         String present = before == null ? "" : before.content();
         requireContent(switch (operation.kind()) {
             case ADD -> present.isEmpty() ? "1" : increment(present);
             case APPEND -> present + operation.body().whole();
-            case PATCH -> before == null ? null : operation.body().whole();
+            case PATCH, KEEP -> before == null ? null : operation.body().whole();
             default -> before == null ? null : present;
         });
         Duration ttl = operation.options().ttl();
@@ -153,6 +159,12 @@ record ChangeRules(Exchange exchange, Change change) {
         }
         return new Origin(was.isLock(), was.isCached() && isCache, was.hasCacheExpiry() && isCache && ttl == null,
                 was.isLost());
+    }
+
+    private Origin replaced(Request operation, Policy policy) {
+        require(!change.before().origin().isLock(), "the expiry of a lock passes to no value", this);
+        Origin like = updated(operation, policy);
+        return new Origin(false, like.isCached(), like.hasCacheExpiry(), change.after().origin().isLost());
     }
 
     private static String increment(String number) {

@@ -29,6 +29,9 @@ final class Exchange {
     Map<String, Value> backup = Map.of();
     /** The moves that were unfinished at the start. */
     List<UnfinishedMoves.Move> unfinished = List.of();
+    Instant began;
+    /** The lease that a renewal or release sends. */
+    String lease;
     boolean isInterleaved;
     boolean hasMetFault;
     int calls;
@@ -79,8 +82,8 @@ final class Exchange {
     /** Whether an operation's condition holds for a value, which is null if there is none. */
     boolean holds(Request operation, Value value) {
         return switch (operation.options().condition()) {
-            case NONE -> true;
-            case ABSENT -> value == null;
+            case NONE -> value != null || operation.kind() != Request.Kind.KEEP;
+            case ABSENT -> value == null && operation.kind() != Request.Kind.KEEP;
             case CURRENT -> value != null && value.version().equals(versionFor(operation));
             case STALE -> false;
         };

@@ -3,6 +3,7 @@ package io.kadmos.model;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.SplittableRandom;
@@ -46,13 +47,14 @@ final class Generator {
     private final double ofFaults;
     private final double ofInterleaving;
     private final double ofPolicies;
+    private final boolean hasMirror;
     private int counter;
     /** Whether the latest request is to meet a fault, to which a client is likely to react. */
     private boolean hasFailed;
 
     Generator(long seed) {
         random = new SplittableRandom(seed);
-        Stream.of(Kind.values()).filter(_ -> chance(0.12)).forEach(kinds::add);
+        EnumSet.range(Kind.GET, Kind.IMPORT).stream().filter(_ -> chance(0.12)).forEach(kinds::add);
         List<Kind> writes = List.of(Kind.PUT, Kind.MOVE, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND, Kind.DELETE);
         IntStream.range(0, 1 + random.nextInt(3)).mapToObj(_ -> pick(writes))
                 .forEach(kind -> kinds.addAll(Collections.nCopies(3, kind)));
@@ -68,6 +70,11 @@ final class Generator {
         ofFaults = pick(List.of(0.0, 0.1, 0.5));
         ofInterleaving = pick(List.of(0.0, 0.1, 0.5));
         ofPolicies = pick(List.of(0.0, 0.05, 0.2));
+        hasMirror = Math.floorMod(seed, 5) < 2;
+        if (hasMirror) { // the other seeds keep their meaning, which the mutants rely on
+            kinds.addAll(pick(List.of(List.of(Kind.KEEP, Kind.KEEP, Kind.KEEP, Kind.VALUES),
+                    List.of(Kind.LEASE, Kind.LEASE, Kind.LEASE, Kind.RENEW, Kind.RENEW, Kind.RELEASE, Kind.KEEP))));
+        }
     }
 
     List<Step> steps() {
@@ -105,7 +112,7 @@ final class Generator {
             }
             if (each.kind().isTransfer()) {
                 named.forEach(key -> keys.add(each.destination() + key.substring(each.key().length())));
-            } else if (each.kind().isPut() || each.kind() == Kind.LOCK) {
+            } else if (each.kind().isPut() || each.kind().isLock()) {
                 keys.add(each.key());
             }
         }
@@ -114,6 +121,9 @@ final class Generator {
     }
 
     private Step step() {
+        if (hasMirror && chance(0.1)) {
+            return new Step.CatchUp(chance(ofTokens) ? pick(TOKENS) : Tokens.ADMIN);
+        }
         if (chance(ofPolicies) || chance(ofTokens / 8)) {
             return fileChange();
         }
@@ -174,10 +184,11 @@ final class Generator {
         boolean isFolder = chance(
                 kind == Kind.MKCOL || kind == Kind.PROPFIND || (isDav && kind != Kind.PUT) ? 0.8 : 0.02);
         String key = switch (kind) {
-            case LIST, EXPORT -> chance(0.6) ? "" : folder();
+            case LIST, VALUES, EXPORT -> chance(0.6) ? "" : folder();
             case BATCH, IMPORT -> "";
             case GET, DELETE, COPY, MOVE ->
                 chance(0.04) ? pick(List.of(Request.NEWEST_COPY, "h/")) : name(isFolder, true);
+            case KEEP -> name(false, true);
             default -> name(isFolder, chance(0.5));
         };
         return kind == Kind.BATCH
@@ -202,9 +213,9 @@ final class Generator {
     }
 
     private Options options(Kind kind, boolean isDav) {
-        boolean stores = kind.isPut() || kind.isUpdate() || kind == Kind.LOCK || kind.isTransfer();
-        boolean writes = stores || kind == Kind.DELETE;
-        boolean hasTtl = kind == Kind.TOUCH || (stores && !isDav && chance(ofOptions));
+        boolean stores = kind.isPut() || kind.isUpdate() || kind.isLock() || kind.isTransfer();
+        boolean writes = stores || kind == Kind.DELETE || kind == Kind.KEEP;
+        boolean hasTtl = kind == Kind.TOUCH || kind == Kind.RENEW || (stores && !isDav && chance(ofOptions));
         return new Options(chance(ofTokens) ? pick(TOKENS) : Tokens.ADMIN,
                 hasTtl ? Duration.ofMinutes(pick(List.of(10, 110))) : null,
                 writes && chance(isDav ? ofOptions / 4 : ofOptions)
@@ -215,10 +226,10 @@ final class Generator {
 
     private Text body(Kind kind) {
         return switch (kind) {
-            case PUT, POST -> chance(0.2) ? new Text(pick(List.of("7", "{\"n\":0}")), 0) : text(pick(sizes));
+            case PUT, POST, KEEP -> chance(0.2) ? new Text(pick(List.of("7", "{\"n\":0}")), 0) : text(pick(sizes));
             case APPEND -> text(pick(sizes.subList(0, sizes.size() - 1)));
             case PATCH -> new Text("{\"n\":" + counter++ + "}", 0);
-            case LOCK -> new Text(pick(TOKENS), chance(0.3) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
+            case LOCK, LEASE -> new Text(pick(TOKENS), chance(0.3) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
             case UNLOCK -> chance(0.3) ? null : new Text(pick(TOKENS), 0);
             default -> null;
         };

@@ -78,7 +78,7 @@ final class LimitRules {
             long replaced = exchange.states.stream().mapToLong(state -> Value.size(key, state.get(key))).min()
                     .orElseThrow();
             boolean isOver = policy.hasQuota() && size > replaced && used + size - replaced > policy.size();
-            return operation.kind() != Kind.LOCK
+            return !operation.kind().isLock()
                     ? isOver
                     : (isOver || policy.type() == Mode.CACHE) && exchange.states.stream()
                             .anyMatch(state -> bytes(state, policy.prefix(), Value.Origin::isLock) + size

@@ -24,6 +24,7 @@ final class Model {
     private final UnfinishedMoves moves = new UnfinishedMoves();
     private final LimitRules limits = new LimitRules();
     private final Retries retries = new Retries();
+    private final Leases leases = new Leases();
     /** Replaced by a copy for each change, because the exchanges keep the earlier states. */
     private NavigableMap<String, Value> keys = new TreeMap<>();
     private PolicyFile policies = PolicyFile.NONE;
@@ -67,7 +68,7 @@ final class Model {
     }
 
     synchronized Exchange begin(Step.Send step) {
-        Request request = step.request();
+        Request request = leases.aimed(step.request());
         if (request.key().equals(Request.NEWEST_COPY)) {
             var copies = Exchange.inside(keys, PolicyFile.ARCHIVE);
             request = request.between(copies.isEmpty() ? "h/none" : copies.lastKey(), request.destination());
@@ -77,6 +78,8 @@ final class Model {
         exchange.policies.add(policies);
         exchange.tokens.add(tokens);
         exchange.unfinished = moves.all();
+        exchange.began = node.now();
+        exchange.lease = leases.toSend(request);
         open.add(exchange);
         return exchange;
     }
@@ -105,6 +108,7 @@ final class Model {
         Value.Origin origin = new ChangeRules(owner, change).check();
         HistoryRules.checkKept(owner, change, keys);
         retries.applied(owner, change);
+        leases.changed(owner, change, origin);
         moves.changed(owner, change);
         owner.changes.add(change);
         set(key, after == null ? null : after.with(origin));
@@ -136,6 +140,7 @@ final class Model {
         open.clear();
         for (Exchange each : exchanges) {
             new ResponseRules(each, retries).check();
+            leases.ended(each);
             limits.check(each);
             moves.ended(each, keys);
         }

@@ -23,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -148,6 +149,17 @@ final class ModelNode implements AutoCloseable {
         request.uri(URI.create("http://127.0.0.1:" + gateway.port("local.server.port") + target));
         return client.sendAsync(request.header(HEADER, number).build(), HttpResponse.BodyHandlers.ofString())
                 .thenCombine(sent.logged, (response, _) -> response);
+    }
+
+    /** Opens a stream, whose calls to the store belong to no request of the model. */
+    HttpResponse<Stream<String>> lines(String target, String token) {
+        var response = CompletableFuture.supplyAsync(
+                () -> gateway.lines(target, "Authorization: Bearer the-token-of-" + token), Thread::startVirtualThread);
+        while (!response.isDone()) { // the subscription needs the clock to run
+            advance(Duration.ofMillis(1));
+            LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+        }
+        return response.join();
     }
 
     private Object await(CompletableFuture<?> result) {

@@ -3,6 +3,7 @@ package io.kadmos.model;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
@@ -11,6 +12,7 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.policy.Policy;
 import io.kadmos.service.value.FolderMarker;
+import io.kadmos.service.value.Lease;
 
 /**
  * Mistakes that the model must find. Each method replaces the one of the same name that {@link ModelMutantsIT} lists,
@@ -61,6 +63,16 @@ public final class Mutations {
     /** A write that changed nothing is logged as applied. */
     public static int replicas(Written written) {
         return 1;
+    }
+
+    /** Any lease renews or releases any lock. */
+    public static boolean isOn(Lease lease, Body value) {
+        return value != null;
+    }
+
+    /** A put with ttl=keep stores a value that never expires. */
+    public static boolean keepsExpiry(WriteOptions options) {
+        return false;
     }
 
     /** Prints the first seed from the first argument on that breaks a rule, and tries as many as the second says. */

@@ -20,6 +20,7 @@ import io.kadmos.model.Request.Kind;
 /** Checks that reads, listings and exports show what the model has, and only what their token may read. */
 record ReadRules(Exchange exchange) {
 
+    private static final int MAX_LISTED_VALUE = 64 << 10;
     private static final Pattern HREF = Pattern.compile("<D:href>/(?:kv|dav)/([^<]*)</D:href>");
 
     void check() {
@@ -34,6 +35,8 @@ record ReadRules(Exchange exchange) {
         } else if (request.kind() == Kind.LIST && exchange.hasSucceeded()) {
             checkListing(key, JsonMapper.shared().readTree(exchange.response.join().body()).path("keys").valueStream()
                     .map(entry -> entry.path("key").asString()).collect(Collectors.toSet()), _ -> true);
+        } else if (request.kind() == Kind.VALUES && exchange.hasSucceeded()) {
+            checkListedValues(JsonMapper.shared().readTree(exchange.response.join().body()).path("keys"));
         } else if (request.kind() == Kind.PROPFIND && exchange.status() == 207 && key.endsWith("/")) {
             checkListing(key, HREF.matcher(exchange.response.join().body()).results().map(href -> href.group(1))
                     .filter(name -> !name.endsWith("/")).collect(Collectors.toSet()),
@@ -53,6 +56,21 @@ record ReadRules(Exchange exchange) {
             default -> exchange.hasMetFault || !mustRead(key)
                     || exchange.valuesOf(key).anyMatch(value -> value.origin().isLost());
         }, "an acknowledged value is readable", key + " in " + exchange);
+    }
+
+    private void checkListedValues(JsonNode entries) {
+        checkListing(exchange.request.key(),
+                entries.valueStream().map(entry -> entry.path("key").asString()).collect(Collectors.toSet()),
+                _ -> true);
+        for (JsonNode entry : entries) {
+            require(exchange.valuesOf(entry.path("key").asString())
+                    .filter(value -> value.version().equals(entry.path("etag").asString()))
+                    .anyMatch(value -> entry.has("value")
+                            ? value.content().equals(decode(entry.path("value")))
+                            : entry.has("valueOmitted")
+                                    && (exchange.hasMetFault || value.content().length() > MAX_LISTED_VALUE)),
+                    "a listed value belongs to its ETag", entry.path("key") + " in " + exchange);
+        }
     }
 
     private void checkListing(String prefix, Set<String> listed, Predicate<String> isInScope) {

@@ -22,7 +22,13 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
         // Writes of one key
         PUT, POST, ADD, APPEND, TOUCH, PATCH, LOCK, UNLOCK, MKCOL,
         // Writes of one or more keys
-        DELETE, COPY, MOVE, BATCH, IMPORT;
+        DELETE, COPY, MOVE, BATCH, IMPORT,
+        // A listing with values, a PUT with ttl=keep, and the requests for leases
+        VALUES, KEEP, LEASE, RENEW, RELEASE;
+
+        boolean isLock() {
+            return this == LOCK || this == LEASE;
+        }
 
         boolean isTransfer() {
             return this == COPY || this == MOVE;

@@ -23,7 +23,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
         }
         require(exchange.status() != 500, "no request fails unexpectedly", exchange);
         switch (request.kind()) {
-            case GET, HEAD, LIST, PROPFIND, EXPORT -> new ReadRules(exchange).check();
+            case GET, HEAD, LIST, VALUES, PROPFIND, EXPORT -> new ReadRules(exchange).check();
             case OPTIONS, PROPPATCH -> require(exchange.status() != 0, "only a download breaks off", exchange);
             case IMPORT -> checkImport();
             case BATCH -> checkBatch();
@@ -68,12 +68,28 @@ record ResponseRules(Exchange exchange, Retries retries) {
                     "a request that changed no file gets an error", exchange);
         } else if (status / 100 == 2) {
             require(isComplete(operation, changes), "a 2xx means that the effect is complete", exchange);
+            checkReplay(operation, changes);
         } else {
             require(changes.isEmpty() || problem.path("outcome").asString("").equals("unknown"),
                     "an error with not-applied has changed nothing", changes + " by " + exchange);
             require(exchange.hasMetFault || mayRefuse(operation, status, problem),
                     "a client that may write or delete a key can", exchange);
         }
+    }
+
+    /** Exception: a request for a folder ignores the header, and a repeated release is recognized without one. */
+    private void checkReplay(Request operation, List<Change> changes) {
+        if (operation.equals(exchange.request) && !operation.isDav()) {
+            boolean isMarked = exchange.response.join().headers().firstValue("Idempotent-Replayed").isPresent();
+            boolean isRetry = retries.wasApplied(operation) || operation.kind() == Kind.RELEASE;
+            require(changes.isEmpty() ? isMarked == isRetry || hasExpired(operation) : !isMarked,
+                    "exactly the recognized retries are marked", exchange);
+        }
+    }
+
+    /** After its idempotency key has expired, a retry may find its bytes in a write-once key. */
+    private boolean hasExpired(Request operation) {
+        return retries.wasApplied(operation) && !retries.isRecognized(operation, exchange.began);
     }
 
     private boolean isComplete(Request operation, List<Change> changes) {
@@ -86,6 +102,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
             case DELETE -> !changes.isEmpty() && (!operation.isDav() || changes.getFirst().key().equals(key)
                     || isGone(Request.asFolder(key)));
             case UNLOCK -> !changes.isEmpty() || exchange.wasAbsent(key);
+            case RELEASE -> true; // see Leases
             case MKCOL -> !operation.isDav() || !changes.isEmpty();
             case PUT, POST -> !changes.isEmpty() || hasBytesAlready(key, operation.body().whole());
             default -> !changes.isEmpty();
@@ -146,20 +163,21 @@ record ResponseRules(Exchange exchange, Retries retries) {
                         && now.get(each.getKey()).version().equals(each.getValue().version()));
     }
 
-    /** Only the causes of a refused PUT, LOCK or DELETE under /kv/ are modelled. */
+    /** Only the causes of a refused put, LOCK or DELETE under /kv/ are modelled. */
     private boolean mayRefuse(Request operation, int status, JsonNode problem) {
         Kind kind = operation.kind();
-        if (operation.isDav() || !(kind.isPut() || kind == Kind.LOCK || kind == Kind.DELETE)) {
+        if (operation.isDav() || !(kind.isPut() || kind.isLock() || kind == Kind.DELETE || kind == Kind.KEEP)) {
             return true;
         }
         String key = operation.key();
         boolean isWrite = kind != Kind.DELETE;
         return switch (status) {
-            case 401, 403 -> lacks(isWrite ? "write" : "delete", key) || (kind == Kind.LOCK && lacks("read", key))
+            case 401, 403 -> lacks(isWrite ? "write" : "delete", key) || (kind.isLock() && lacks("read", key))
                     || (isWrite && isArchive(key));
-            case 400 -> problem.path("type").asString().endsWith("bad-ttl") && kind != Kind.LOCK
+            case 400 -> problem.path("type").asString().endsWith("bad-ttl") && !kind.isLock()
                     && policies(key).anyMatch(policy -> policy.type() == Mode.HISTORY);
-            case 409 -> isWrite && policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE);
+            case 409 -> (isWrite && policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE))
+                    || (kind == Kind.KEEP && exchange.valuesOf(key).anyMatch(value -> value.origin().isLock()));
             case 412 -> exchange.states.stream().anyMatch(state -> !exchange.holds(operation, state.get(key)));
             case 423 -> exchange.valuesOf(key)
                     .anyMatch(value -> !value.origin().isLock() || !value.content().equals(operation.body().whole()));
@@ -167,7 +185,7 @@ record ResponseRules(Exchange exchange, Retries retries) {
             // a chunk can be neither compared with a write-once PUT nor shown as the holder of a lock.
             case 503, 0 -> exchange.isInterleaved || (isWrite
                     && exchange.valuesOf(key).anyMatch(value -> value.origin().isLost())
-                    && (kind == Kind.LOCK || policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE)));
+                    && (kind.isLock() || policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE)));
             case 507 -> isWrite && LimitRules.exceedsLimit(exchange, operation);
             default -> false;
         };

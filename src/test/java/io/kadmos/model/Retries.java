@@ -26,6 +26,10 @@ final class Retries {
         }
     }
 
+    boolean isRecognized(Request operation, Instant now) {
+        return applied.get(operation.options().idempotencyKey()).plus(RECOGNIZED).isAfter(now);
+    }
+
     boolean wasApplied(Request operation) {
         return applied.containsKey(operation.options().idempotencyKey());
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.NotApplied;
@@ -37,6 +38,7 @@ final class Run {
     private final String name;
     private final Map<Exchange, BlockingDeque<Optional<Waiting>>> queues = new ConcurrentHashMap<>();
     private final List<String> responses = new ArrayList<>();
+    private final Mirror mirror = new Mirror();
     private String backup = "";
     private Map<String, Value> backedUp = Map.of();
     private volatile Violation violation;
@@ -102,6 +104,7 @@ final class Run {
             }
             case Step.SetPolicies(var policies) -> model.replace(policies);
             case Step.SetTokens(var tokens) -> model.replace(tokens);
+            case Step.CatchUp(var token) -> catchUp(token);
             case Step.LoseChunk(int index) -> model.loseChunk(index);
             case Step.Pass(var time) -> {
                 node.advance(time);
@@ -113,6 +116,18 @@ final class Run {
             }
         }
         return List.of();
+    }
+
+    private void catchUp(String token) throws InterruptedException {
+        Stream<String> lines = mirror.connect(node, token);
+        if (lines != null) {
+            Thread reader = Thread.startVirtualThread(() -> mirror.read(lines));
+            await(() -> mirror.equalsReadable(model.keys(), key -> model.tokens().allow(token, "read", key)),
+                    "a mirror ends with exactly the current keys");
+            lines.close();
+            reader.interrupt();
+            reader.join();
+        }
     }
 
     /** Waits for the node's own work. */

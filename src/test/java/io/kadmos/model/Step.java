@@ -46,6 +46,9 @@ sealed interface Step {
 
     record SetTokens(Tokens tokens) implements Step {}
 
+    /** A mirror of all keys reconnects with this token, and must reach the state of the model. */
+    record CatchUp(String token) implements Step {}
+
     record Pass(Duration time) implements Step {}
 
     /** Deletes one chunk of every large value. */

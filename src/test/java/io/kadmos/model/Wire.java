@@ -29,6 +29,11 @@ record Wire(Exchange exchange, String run, String backup) {
             case APPEND -> List.of("append");
             case TOUCH -> List.of("touch");
             case LIST -> List.of("prefix=" + request.key(), "limit=1000");
+            case VALUES -> List.of("prefix=" + request.key(), "limit=1000", "values=true");
+            case KEEP -> List.of("ttl=keep");
+            case LEASE -> List.of("lease");
+            case RENEW -> List.of("renew=" + exchange.lease);
+            case RELEASE -> List.of("unlock=" + exchange.lease);
             case EXPORT -> List.of("prefix=" + request.key(), "partial");
             case IMPORT -> List.of("existing=" + (request.keepsExisting() ? "keep" : "replace"));
             default -> List.<String>of();
@@ -39,7 +44,7 @@ record Wire(Exchange exchange, String run, String backup) {
         return switch (request.kind()) {
             case EXPORT -> "/cluster/export";
             case IMPORT -> "/cluster/import";
-            case LIST, BATCH -> "/kv/";
+            case LIST, VALUES, BATCH -> "/kv/";
             default -> request.route() + request.key();
         } + (query.isEmpty() ? "" : "?" + String.join("&", query));
     }
@@ -63,8 +68,10 @@ record Wire(Exchange exchange, String run, String backup) {
 
     static String method(Kind kind) {
         return switch (kind) {
-            case LIST, EXPORT -> "GET";
-            case ADD, APPEND, TOUCH, BATCH, IMPORT -> "POST";
+            case LIST, VALUES, EXPORT -> "GET";
+            case KEEP -> "PUT";
+            case LEASE -> "LOCK";
+            case ADD, APPEND, TOUCH, BATCH, IMPORT, RENEW, RELEASE -> "POST";
             default -> kind.name();
         };
     }
