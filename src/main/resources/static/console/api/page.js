@@ -1,0 +1,63 @@
+// The API page: Swagger UI on the node's OpenAPI document.
+
+import { get } from '../common/api.js';
+import { element } from '../common/dom.js';
+import { formatJson } from '../common/json.js';
+import { openPage } from '../common/shell.js';
+import { advice } from '../common/words.js';
+import { forViewer, operationsOf } from './document.js';
+import { sender } from './requests.js';
+
+/** Shows a body as text. The viewer's own component would round large JSON numbers, and render images. */
+function textBody(Original, { React }) {
+  return props => typeof props.content === 'string'
+    ? React.createElement('pre', { className: 'response-text', tabIndex: 0 }, readable(props.content, props.contentType))
+    : React.createElement(Original, { ...props, contentType: 'application/octet-stream' });
+}
+
+function readable(text, type) {
+  try {
+    return /json/.test(type) ? formatJson(text) : text;
+  } catch {
+    return text; // lines of JSON, or a value with a wrong type
+  }
+}
+
+/** The console has its own heading and sign-in. */
+function consolePlugin() {
+  const nothing = () => null;
+  return {
+    components: { InfoContainer: nothing, ServersContainer: nothing, AuthorizeBtnContainer: nothing, authorizeOperationBtn: nothing },
+    wrapComponents: { responseBody: textBody },
+  };
+}
+
+openPage('API', async () => {
+  let spec;
+  try {
+    spec = forViewer(await get('/v3/api-docs'));
+  } catch (problem) {
+    element('problem').textContent = advice(problem);
+    return;
+  }
+  const operations = operationsOf(spec);
+  const userFetch = sender(operations);
+  SwaggerUIBundle({
+    spec,
+    domNode: element('operations'),
+    plugins: [consolePlugin],
+    supportedSubmitMethods: operations.map(operation => operation.method),
+    tryItOutEnabled: true,
+    displayRequestDuration: true,
+    defaultModelsExpandDepth: -1,
+    syntaxHighlight: false,
+    validatorUrl: null,
+    requestInterceptor: request => Object.assign(request, { url: request.url.replace(/\/kv\/[^?]*/, withSlashes), userFetch }),
+  });
+});
+
+/** The viewer encodes the slashes of a key. They stay encoded around dots, which a browser would resolve to another key. */
+function withSlashes(path) {
+  const decoded = path.replaceAll('%2F', '/');
+  return /\/\.\.?(\/|$)/.test(decoded) ? path : decoded;
+}

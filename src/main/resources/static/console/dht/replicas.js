@@ -1,0 +1,100 @@
+// The topic "Replicas": why a key is on its nodes.
+
+import { make, tableHead } from '../common/dom.js';
+import { isDown, named, nameOf, statePill } from '../common/nodes.js';
+import { count, listed, sentence } from '../common/words.js';
+import { bits } from './bits.js';
+import { bitsOf, idOf, nearestFirst, sharedBits, xor } from './ids.js';
+
+/** How many nodes are listed after the last replica, for comparison. */
+const RUNNERS_UP = 2;
+const MOVE_SHOWN_MS = 20000;
+
+export class Replicas {
+  name = 'Replicas';
+  needsKey = true;
+
+  constructor(controls) {
+    this.controls = controls;
+    /** The last placement, and the recent changes of its members. */
+    this.previous = null;
+    this.moves = [];
+  }
+
+  view({ cluster, nodes, placement, nodeOf }) {
+    this.noteMoves(placement);
+    const { id, members, skipped } = placement;
+    const slotPoint = idOf(bitsOf(id).slice(0, Math.log2(cluster.slots.total)));
+    const memberOf = node => members.find(each => each.id === node.id);
+    const skipOf = node => skipped.find(each => each.id === node.id);
+    const ranked = nearestFirst([...members.map(nodeOf), ...nodes.filter(node => !memberOf(node))], slotPoint);
+    const last = ranked.findLastIndex(memberOf);
+    const passed = ranked.slice(0, last + 1).filter(node => !memberOf(node));
+    const styles = new Map([...passed.map(node => [node.id, 'skipped']), ...members.map(each => [each.id, 'replica'])]);
+    const shared = Math.min(...members.map(each => sharedBits(each.id, id)));
+    const role = node => memberOf(node) ? replicaRole(node, memberOf(node)) : make('span', { class: styles.has(node.id) ? 'warn' : 'muted' }, styles.has(node.id) ? 'Skipped' : 'Farther');
+    return {
+      panel: [
+        make('h2', {}, members.length > 0 ? `The key belongs on ${listed(ranked.filter(memberOf).map(nameOf))}` : 'The key has no replicas yet'),
+        make('p', {}, 'The distance between two IDs is their ', make('strong', {}, 'XOR'), ', read as a number. Equal bits give 0, so the more ', make('mark', {}, 'leading bits'),
+          ` a node shares with the key, the nearer it is. The nearest ${count(cluster.replicationFactor, 'node')} store the key${passed.length > 0 ? ', unless one must be skipped' : ''}.`),
+        this.table(ranked.slice(0, last + 1 + RUNNERS_UP), id, styles, role),
+        make('ul', { class: 'notes' },
+          passed.map(node => make('li', { class: 'skip-reason' }, reasonFor(node, skipOf(node)))),
+          this.moves.map(move => make('li', { class: 'move' }, `A copy has just moved from ${nameOf(move.from)} to ${nameOf(move.to)}.`))),
+        make('p', { class: 'hint' }, `Keys with the same first ${Math.log2(cluster.slots.total)} bits form a slot, and move together. `,
+          nodes.some(node => node.control) && 'Stop or drain a replica, and watch the next nearest node take over.'),
+      ],
+      scene: {
+        focus: id,
+        styles,
+        links: [...members.map(each => ({ from: null, to: each.id, style: 'stores' })), ...this.moves.map(move => ({ from: move.from.id, to: move.to.id, style: 'moved' }))],
+        regions: shared > 0 && members.length > 0 ? [{ prefix: bitsOf(id).slice(0, shared), style: 'near' }] : [],
+        captions: {
+          replica: 'Replica', skipped: 'Nearer, but skipped', stores: 'Stored on', moved: 'Copy that has just moved', ray: 'Hashes to',
+          focus: 'Bits of the key', near: `IDs that share ${shared} or more bits with the key`,
+        },
+      },
+    };
+  }
+
+  table(rows, id, styles, role) {
+    const hasControls = rows.some(node => node.control);
+    return make('table', { id: 'ranking', class: 'ranking' },
+      tableHead('Nearest first', 'ID', 'XOR with the key', ['Shared bits', 'number'], 'Role', hasControls && 'Demo'),
+      make('tbody', {},
+        make('tr', { class: 'reference' }, make('th', { scope: 'row' }, make('span', { class: 'named' }, make('span', { class: 'badge key' }), 'the key')),
+          make('td', {}, bits(id, 0)), make('td', { colspan: hasControls ? 4 : 3 })),
+        rows.map(node => {
+          const shared = sharedBits(node.id, id);
+          return make('tr', { 'data-key': node.id, class: styles.get(node.id) },
+            make('th', { scope: 'row' }, named(node, styles.get(node.id))),
+            make('td', {}, bits(node.id, shared)),
+            make('td', { 'data-label': 'XOR' }, bits(xor(node.id, id), shared)),
+            make('td', { class: 'number', 'data-label': 'Shared' }, shared),
+            make('td', {}, role(node)),
+            hasControls && make('td', {}, this.controls.buttons(node)));
+        })));
+  }
+
+  noteMoves(placement) {
+    const before = this.previous?.slot === placement.slot ? this.previous.members : null;
+    const without = (members, others) => members.filter(member => !others.some(other => other.id === member.id));
+    const left = before ? without(before, placement.members) : [], came = before ? without(placement.members, before) : [];
+    this.moves = [...before ? this.moves.filter(move => move.until > Date.now() && !left.some(each => each.id === move.to.id)) : [],
+      ...came.slice(0, left.length).map((to, index) => ({ from: left[index], to, until: Date.now() + MOVE_SHOWN_MS }))];
+    this.previous = placement;
+  }
+}
+
+function replicaRole(node, { version, zone }) {
+  const title = [version ? `holds the version ${version}` : 'holds no value for this key', zone && `in ${zone}`].filter(Boolean).join(', ');
+  return node.state === 'active' ? make('strong', { class: 'good', title }, 'Replica') : statePill(node);
+}
+
+function reasonFor(node, skip) {
+  if (isDown(node) || !skip?.detail) {
+    return `${node.name} is nearer, but ${node.state === 'active' ? 'the slot has not moved there yet' : `it is ${node.state}`}.`;
+  }
+  return sentence(skip.detail.includes(node.name) ? skip.detail : `${node.name} is nearer, but skipped: ${skip.detail}`);
+}

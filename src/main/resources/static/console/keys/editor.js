@@ -1,0 +1,170 @@
+// Opens, saves and deletes one key. Every change is conditional on the version that the user has seen.
+
+import { confirmed } from '../common/confirm.js';
+import { element } from '../common/dom.js';
+import { formatJson } from '../common/json.js';
+import { advice, plain } from '../common/words.js';
+import { History } from './history.js';
+import { absent, read, remove, write } from './stored.js';
+import { Transfer } from './transfer.js';
+import { ValueForm } from './value-form.js';
+
+export class Editor {
+  /** The callbacks run when another key or none is shown, and after a write or a delete. */
+  constructor(identity, onShown, onWritten) {
+    Object.assign(this, { identity, onShown, onWritten });
+    this.form = new ValueForm(identity);
+    this.history = new History(identity, key => this.open(key), () => this.refresh().then(onWritten));
+    this.downloads = new Transfer('download');
+    /** Counts reads and writes, so that a late response never replaces a newer one. */
+    this.turn = 0;
+    element('editor').addEventListener('submit', event => {
+      event.preventDefault();
+      this.save(this.form.original.version);
+    });
+    element('discard').addEventListener('click', () => this.open(this.key));
+    element('close').addEventListener('click', () => this.close());
+    element('format').addEventListener('click', () => this.format());
+    element('delete').addEventListener('click', () => this.delete());
+    element('download').addEventListener('click', () => this.downloads.download(this.key));
+    addEventListener('beforeunload', event => this.form.isChanged && event.preventDefault());
+  }
+
+  get key() {
+    return this.form.original?.key ?? null;
+  }
+
+  /** Shows a key, or the empty form for a new key if it is null. */
+  async open(key, prefix = '') {
+    if (!await this.mayLeave()) {
+      return;
+    }
+    this.downloads.clear();
+    if (key === null) {
+      this.show(absent(null));
+      element('name').value = prefix;
+      element('name').focus();
+    } else {
+      this.show(unread(key));
+      element('chosen').focus();
+      await this.refresh();
+    }
+  }
+
+  async close() {
+    if (await this.mayLeave()) {
+      this.show(null);
+      element('open-name').focus();
+    }
+  }
+
+  async mayLeave() {
+    return !this.form.isBusy && (!this.form.isChanged || await confirmed('Discard your changes?', 'The value that you have edited is not saved.', 'Discard'));
+  }
+
+  show(stored) {
+    this.turn++;
+    this.form.fill(stored);
+    this.form.say('', '');
+    this.history.show(this.key, stored?.history);
+    this.onShown();
+  }
+
+  /** Reads the key again. A new value replaces the fields only if the user has not changed them. */
+  async refresh() {
+    if (this.key === null || this.form.isBusy) {
+      return;
+    }
+    const turn = ++this.turn;
+    try {
+      const stored = await read(this.key);
+      if (turn !== this.turn || stored.version === this.form.original.version && !this.form.original.isUnread) {
+        return;
+      }
+      if (this.form.isChanged) {
+        this.showConflict(stored);
+      } else {
+        this.show(stored);
+      }
+    } catch (problem) {
+      if (turn === this.turn) {
+        // A browser also reports a network error if a value does not match its Content-Encoding.
+        this.form.say('bad', `Reading the key failed. ${advice(problem)}${problem.status ? '' : ' Otherwise read the value with curl.'}`);
+      }
+    }
+  }
+
+  /** Writes the draft if the key has this version, or is absent if that is null. */
+  save(version) {
+    const { draft, original } = this.form;
+    if (!/^[ -~]*$/.test(draft.type)) {
+      this.form.say('bad', 'The content type must consist of printable ASCII characters.');
+      return;
+    }
+    if (element('ttl').required && !draft.ttl) {
+      this.form.say('bad', 'A new TTL must be a duration, such as 10m.');
+      return;
+    }
+    const ttl = version === null && draft.ttl === 'keep' ? '' : draft.ttl;
+    this.change(draft.key, () => write({ ...draft, ttl }, original, version), 'Saved.', theirs => this.showConflict(theirs));
+  }
+
+  showConflict(theirs) {
+    this.form.showConflict(theirs, () => this.save(theirs.version), () => this.show(theirs));
+  }
+
+  async delete() {
+    const { original } = this.form;
+    const consequence = original.history ? 'The value stays in the history of its prefix.' : 'This cannot be undone.';
+    if (await confirmed(`Delete ${plain(original.key)}?`, consequence, 'Delete')) {
+      await this.change(original.key, () => remove(original), 'Deleted.', theirs => {
+        if (this.form.isChanged) {
+          this.showConflict(theirs);
+        } else {
+          this.show(theirs);
+        }
+        this.form.say('bad', 'Nothing was deleted, because the key has changed since you opened it.');
+      });
+    }
+  }
+
+  /** Sends a conditional request, and then shows the key as it is. After a failure the fields keep the draft. */
+  async change(key, request, success, onConflict) {
+    if (this.form.isBusy) {
+      return;
+    }
+    this.turn++;
+    this.form.say('', '');
+    await this.form.whileBusy(async () => {
+      try {
+        await request();
+        this.show(await read(key).catch(() => unread(key))); // a token may be allowed to write, but not to read
+        this.form.say('good', success);
+        element('chosen').focus();
+      } catch (problem) {
+        const theirs = problem.status === 412 && await read(key).catch(() => null);
+        if (theirs) {
+          onConflict(theirs);
+        } else {
+          this.form.say('bad', advice(problem));
+        }
+      }
+    });
+    this.onWritten();
+  }
+
+  format() {
+    try {
+      element('value').value = formatJson(element('value').value);
+      this.form.say('', '');
+      this.form.enable();
+    } catch (problem) {
+      this.form.say('bad', `The value is not JSON: ${problem.message}`);
+    }
+  }
+}
+
+/** A key whose value is not known, and must therefore not be edited. */
+function unread(key) {
+  return { ...absent(key), text: null, isUnread: true };
+}

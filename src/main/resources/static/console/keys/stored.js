@@ -1,0 +1,85 @@
+// Reads and writes a value so that an edit changes nothing but what the user has typed.
+
+import { pathOf, readAtMost, send, succeeded } from '../common/api.js';
+
+const MAX_LOADED_BYTES = 1024 ** 2;
+const BOM = '\ufeff';
+/** Control characters that indicate binary data. Tabs and line breaks are allowed. */
+const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
+
+/** The state of a key without a value. Its version is null. */
+export function absent(key, history = null) {
+  return { key, history, version: null, text: '', type: 'text/plain;charset=UTF-8', bom: '', lineEnd: '\n', obstacle: null };
+}
+
+/**
+ * Reads a key. The result's text is as a text area holds it, and bom and lineEnd restore the stored bytes from it. If
+ * they cannot, obstacle says why. The text is null if it cannot even be shown.
+ */
+export async function read(key) {
+  // A browser requests no compression for a range, so a proxy changes neither the length nor the encoding. The condition
+  // never holds, so the node sends the whole value.
+  const response = await send(pathOf(key), { headers: { Range: 'bytes=0-', 'If-Range': '"none"' } });
+  const header = name => response.headers.get(name);
+  if (response.status === 404) {
+    return absent(key, header('Kadmos-History'));
+  }
+  await succeeded(response);
+  const facts = {
+    ...absent(key, header('Kadmos-History')),
+    version: header('Kadmos-Version'),
+    type: header('Content-Type') ?? '',
+    encoding: header('Content-Encoding'),
+    expiresAt: header('Kadmos-Expires-At'),
+  };
+  const { blob, isWhole } = await readAtMost(response, MAX_LOADED_BYTES);
+  const bytes = Number(header('Content-Length') ?? blob.size);
+  return { ...facts, bytes, ...isWhole ? decode(await blob.arrayBuffer(), facts) : { text: null, obstacle: 'is larger than 1 MiB' } };
+}
+
+function decode(buffer, { type, encoding }) {
+  const stored = textOf(buffer);
+  if (stored === null) {
+    return { text: null, obstacle: 'is not UTF-8 text' };
+  }
+  const bom = stored.startsWith(BOM) ? BOM : '';
+  const lineEnd = stored.match(/\r\n?/)?.[0] ?? '\n';
+  const text = stored.slice(bom.length).replace(/\r\n?/g, '\n');
+  const [, obstacle = null] = [
+    [encoding, `has the Content-Encoding ${encoding}`],
+    [/charset=(?!"?(utf-?8|us-ascii))/i.test(type), 'is not UTF-8 text'],
+    [type.endsWith(';kadmos-lock=1'), 'is a lock'],
+    [encode(text, { bom, lineEnd }) !== stored, 'has mixed line ends'],
+  ].find(([applies]) => applies) ?? [];
+  return { text, bom, lineEnd, obstacle };
+}
+
+function textOf(buffer) {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(buffer);
+    return BINARY.test(text) ? null : text;
+  } catch {
+    return null; // not UTF-8
+  }
+}
+
+function encode(text, { bom, lineEnd }) {
+  return bom + text.replaceAll('\n', lineEnd);
+}
+
+/**
+ * Writes a draft, with the byte order mark and line ends of the value that it was made from. Throws an error with the
+ * status 412 unless the key still has the given version, or is still absent if that is null.
+ */
+export async function write({ key, text, type, ttl }, original, version) {
+  await succeeded(await send(pathOf(key) + (ttl && `?ttl=${encodeURIComponent(ttl)}`), {
+    method: 'PUT',
+    body: new Blob([encode(text, original)]),
+    headers: { ...type && { 'Content-Type': type }, ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } },
+  }));
+}
+
+/** Deletes a value. Throws an error with the status 412 if the key has another version by now. */
+export async function remove({ key, version }) {
+  await succeeded(await send(pathOf(key), { method: 'DELETE', headers: { 'If-Match': version } }));
+}

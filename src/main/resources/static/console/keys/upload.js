@@ -1,0 +1,46 @@
+// The dialog that uploads a file.
+
+import { pathOf, send } from '../common/api.js';
+import { confirmed } from '../common/confirm.js';
+import { element } from '../common/dom.js';
+import { advice, plain, size } from '../common/words.js';
+import { Transfer } from './transfer.js';
+
+/** @param prefix gives the prefix to propose for the key */
+export function wireUpload(prefix, onUploaded) {
+  const uploads = new Transfer('upload');
+  let proposed = '';
+  element('upload').addEventListener('click', () => {
+    uploads.clear();
+    element('upload-dialog').showModal();
+  });
+  element('upload-close').addEventListener('click', () => element('upload-dialog').close());
+  element('upload-file').addEventListener('change', event => {
+    if (['', proposed].includes(element('upload-key').value)) {
+      element('upload-key').value = proposed = prefix() + (event.target.files[0]?.name ?? '');
+    }
+  });
+  element('upload-form').addEventListener('submit', async event => {
+    event.preventDefault();
+    const key = element('upload-key').value;
+    try {
+      if (await upload(uploads, key, element('upload-file').files[0])) {
+        onUploaded(key);
+      }
+    } catch (problem) {
+      uploads.show('bad', advice(problem), false);
+    }
+    if (!element('upload-dialog').open) {
+      element('upload-dialog').showModal(); // the result must not go unseen
+    }
+  });
+}
+
+async function upload(uploads, key, file) {
+  const { ok, headers } = await send(pathOf(key), { method: 'HEAD' });
+  if (!ok) {
+    return uploads.upload(key, file, null);
+  }
+  const text = `The file replaces a value of ${size(Number(headers.get('Content-Length')))} and its content type. The key keeps its expiry.`;
+  return await confirmed(`Replace ${plain(key)}?`, text, 'Replace') && uploads.upload(key, file, headers.get('Kadmos-Version'));
+}
