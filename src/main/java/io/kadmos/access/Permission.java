@@ -8,6 +8,8 @@ public enum Permission {
     WRITE,
     /** DELETE of a key. */
     DELETE,
+    /** The requests that show the state of the cluster, but no value. */
+    MONITOR,
     /** The export of a backup, and nothing else. */
     BACKUP,
     /** Every request that concerns the cluster and not a key, backups included. */

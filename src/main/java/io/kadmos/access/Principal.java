@@ -91,6 +91,11 @@ public final class Principal {
         return current.get().has(permission);
     }
 
+    /** Whether the client may view the state of the cluster. */
+    public boolean mayMonitor() {
+        return has(Permission.MONITOR) || has(Permission.ADMIN);
+    }
+
     /** The prefixes of all keys that may be read. */
     public List<String> readable() {
         return current.get().readable();

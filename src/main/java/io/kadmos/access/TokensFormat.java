@@ -110,7 +110,7 @@ final class TokensFormat {
                             .equals(Optional.of(right.name().toLowerCase(Locale.ROOT))))
                     .findFirst()
                     .orElseThrow(() -> yaml.invalid(each,
-                            "allow must contain only read, write, delete, backup and admin")));
+                            "allow must contain only read, write, delete, monitor, backup and admin")));
         }
         try {
             return new AccessRule(prefix, allowed);

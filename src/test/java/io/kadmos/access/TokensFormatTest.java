@@ -74,6 +74,7 @@ final class TokensFormatTest {
             "prefix: carts/   | prefix: /kv/| line 5, token shop: prefix must not begin with /kv/",
             "prefix: carts/   | prefix: \"\\ud800\" | line 5, token shop: prefix must be valid Unicode",
             "read, write      | admin       | line 5, token shop: the permission admin applies to the whole cluster",
+            "read, write      | monitor     | line 5, token shop: the permission monitor applies to the whole cluster",
             "read, write      | READ        | line 6, token shop: allow must contain only read, write, delete,",
             "[delete]         | delete      | line 8, token shop: allow must be a list"})
     void rejectsInvalidFiles(String part, String replacement, String message) {

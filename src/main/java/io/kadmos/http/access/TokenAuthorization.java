@@ -15,8 +15,8 @@ import io.kadmos.http.common.Routes;
 
 /**
  * Authenticates a request by the token in its {@link Credentials}, and checks what its request line shows, so that no
- * body is read in vain. A path that is neither public nor of a front end requires {@link Permission#ADMIN}, so new
- * paths are protected by default. A rejection reveals nothing about keys. Thread-safe.
+ * body is read in vain. A path that is not listed here and not of a front end requires {@link Permission#ADMIN}, so
+ * new paths are protected by default. A rejection reveals nothing about keys. Thread-safe.
  */
 @Component
 public final class TokenAuthorization {
@@ -25,6 +25,10 @@ public final class TokenAuthorization {
     /** Paths that need no token: the console, which is the same on every node, health, and the OpenAPI document. */
     private static final Pattern OPEN = Pattern
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
+
+    /** Paths whose GET changes nothing, and returns neither a value nor a key that the request did not name. */
+    private static final Pattern MONITORED = Pattern
+            .compile("/cluster(/(nodes|routing-table|lookup|placement|explain|usage|stop-check|drain|files|events))?");
 
     private static final Pattern PLAIN_QUERY = Pattern.compile("(?:(?:consistency|ttl)=[\\w.%+]+(?:&|$)){0,2}");
 
@@ -76,9 +80,8 @@ public final class TokenAuthorization {
 
     /** Only a plain read of one key: a filtered listing would mislead a client that awaits a challenge. */
     private Optional<Principal> anonymous(HttpServletRequest request) {
-        String method = request.getMethod();
         String query = request.getQueryString();
-        if (!authenticator.orElseThrow().hasAnonymousReads() || !(method.equals("GET") || method.equals("HEAD"))
+        if (!authenticator.orElseThrow().hasAnonymousReads() || !isGetOrHead(request)
                 || (query != null && !PLAIN_QUERY.matcher(query).matches())) {
             return Optional.empty();
         }
@@ -86,12 +89,20 @@ public final class TokenAuthorization {
                 .flatMap(authenticator.orElseThrow()::anonymous);
     }
 
+    private static boolean isGetOrHead(HttpServletRequest request) {
+        return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
+    }
+
     private void authorize(Principal principal, HttpServletRequest request, String path) {
         if (principal.token().type() == AccessToken.Type.JWT && principal.token().identities().isEmpty()) {
             throw Principal.forbidden("the token is valid, but its claims match no identity in the tokens file; its"
                     + " subject is " + principal.token().subject());
         }
-        if (!path.equals(AuthController.SESSION)) {
+        if (isGetOrHead(request) && MONITORED.matcher(path).matches()) {
+            if (!principal.mayMonitor()) {
+                throw Principal.forbidden("this path requires a token with the monitor or admin permission");
+            }
+        } else if (!path.equals(AuthController.SESSION)) {
             routes.frontEnd(path).ifPresentOrElse(frontEnd -> frontEnd.authorize(principal, request),
                     () -> requireAdmin(principal, path.equals("/cluster/export")));
         }

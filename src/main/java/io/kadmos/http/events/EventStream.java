@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
-import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.connection.EventStreamWriter;
@@ -65,7 +64,7 @@ final class EventStream implements EventStreamWriter.Source {
 
     private boolean isAllowed() {
         try {
-            return principal.has(Permission.ADMIN);
+            return principal.mayMonitor();
         } catch (Problem _) { // expired or revoked, which the subscriber learns when it reconnects
             return false;
         }

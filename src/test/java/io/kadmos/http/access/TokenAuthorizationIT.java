@@ -26,6 +26,7 @@ final class TokenAuthorizationIT {
     private static final String OPS = "Authorization: Bearer the-token-of-ops";
     private static final String SHOP = "Authorization: Bearer the-token-of-shop";
     private static final String WRITER = "Authorization: bearer  the-token-of-writer==";
+    private static final String MONITOR = "Authorization: Bearer the-token-of-monitor";
     private static final Duration RELOAD = Duration.ofSeconds(20);
 
     @TempDir
@@ -36,6 +37,7 @@ final class TokenAuthorizationIT {
     static void start() throws Exception {
         Files.writeString(tokensFile(), "tokens:\n"
                 + token("ops", "the-token-of-ops", "", "read, write, delete, admin")
+                + token("wall", "the-token-of-monitor", "", "monitor")
                 + token("shop", "the-token-of-shop", "carts/", "read, write, delete")
                 + token("writer", "the-token-of-writer==", "log/", "write"));
         gateway = RunningGateway.start("--kadmos.http.auth.mode=token",
@@ -123,9 +125,36 @@ final class TokenAuthorizationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"/cluster, 200", "/cluster/export, 200", "/kv/absent, 404", "/nowhere, 404", "/kv/%FF, 400"})
+    @CsvSource({"/cluster, 200", "/cluster/export, 200", "/kv/absent, 404", "/nowhere, 404", "/demo, 404",
+            "/kv/%FF, 400"})
     void letsAnAdministratorEverywhere(String path, int status) {
         assertThat(gateway.get(path, OPS).statusCode()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/nodes", "/routing-table", "/lookup?key=payroll", "/placement?key=payroll",
+            "/explain?key=payroll", "/usage", "/stop-check", "/drain", "/files"})
+    void showsAMonitorTheClusterButNoValue(String path) {
+        gateway.put("/kv/payroll", "confidential", OPS);
+        HttpResponse<String> response = gateway.get("/cluster" + path, MONITOR);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).doesNotContain("confidential");
+        assertThat(gateway.get("/cluster" + path, SHOP).body()).contains("monitor or admin permission");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, /kv/payroll", "PUT, /kv/payroll", "DELETE, /kv/payroll", "GET, /cluster/export",
+            "POST, /cluster/import", "POST, /cluster/drain", "POST, /cluster/recover", "GET, /cluster/damaged",
+            "POST, /cluster/damaged", "POST, /cluster/nodes/0/give-up", "GET, /cluster/a-later-route", "GET, /demo"})
+    void letsAMonitorNeitherReadNorChange(String method, String path) {
+        assertThat(gateway.send(method, path, "", MONITOR).statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void keepsTheEventStreamOfAMonitorOpen() {
+        try (Stream<String> lines = gateway.lines("/cluster/events", MONITOR).body()) {
+            assertThat(lines.anyMatch(":"::equals)).as("a heartbeat follows the snapshot").isTrue();
+        }
     }
 
     @Test
