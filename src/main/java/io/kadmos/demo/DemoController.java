@@ -39,7 +39,7 @@ final class DemoController {
 
     @GetMapping("/demo")
     DemoView demo() {
-        return new DemoView(layout.options().k(), layout.zones(), DemoOptions.MAX_NODES, SUGGESTED_NODES,
+        return new DemoView(layout.options().k(), layout.stored().zones(), DemoOptions.MAX_NODES, SUGGESTED_NODES,
                 DemoLayout.REPLACE_AFTER.toSeconds(), self, nodes.all().stream().map(this::view).toList());
     }
 
@@ -73,7 +73,7 @@ final class DemoController {
     }
 
     private NodeView view(DemoNode node) {
-        return new NodeView(node.name(), Id.ofNode(DemoLayout.CLUSTER, node.name()).hex(),
+        return new NodeView(node.name(), Id.ofNode(layout.cluster(), node.name()).hex(),
                 node.state().name().toLowerCase(Locale.ROOT), node.hasGateway() ? layout.gateway(node.number()) : null);
     }
 }

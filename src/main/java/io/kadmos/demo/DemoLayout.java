@@ -1,22 +1,17 @@
 package io.kadmos.demo;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.kadmos.config.node.NodeScale;
-import io.kadmos.config.settings.SettingException;
+import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.platform.files.OwnSecret;
 
 /**
@@ -25,20 +20,26 @@ import io.kadmos.platform.files.OwnSecret;
  *
  * <p>
  * A later start must not depend on the options, because a node that is left out may hold the only copies of a key. So
- * every node that has a directory starts, and a small file keeps what the directories do not show.
+ * every node that has a directory starts, and a {@link DemoFile} keeps what the directories do not show.
  *
- * @param initialNodes the number of nodes that bootstrap the cluster
  * @param nodes the number of nodes to start
  */
-record DemoLayout(Path directory, DemoOptions options, String secret, int initialNodes, int nodes, int zones) {
+record DemoLayout(Path directory, DemoOptions options, String secret, DemoFile stored, int nodes) {
 
-    static final String CLUSTER = "local";
     /** The shortest that the setting allows. */
     static final Duration REPLACE_AFTER = Duration.ofSeconds(10);
-    static final NodeScale SCALE = new NodeScale(Duration.ofSeconds(1), 2 << 20);
 
-    private static final String FILE = "demo.properties";
-    private static final Pattern CONTENT = Pattern.compile("initial-nodes=([0-9]{1,2})\\s+zones=([0-9]{1,2})\\s*");
+    /** The work of moving data grows with the slots, even if they are empty, and all nodes share a few cores. */
+    private static final SlotSpace SLOTS = new SlotSpace(8);
+    /**
+     * With this name, no two of the 64 node IDs have the same first eight bits. The nodes nearest to a slot are then
+     * also the nodes nearest to each of its keys.
+     */
+    private static final String CLUSTER = "demo-8411";
+    /** Up to version 0.4.0, every demo was like this, and had no file. */
+    private static final DemoFile OLD_DEMO = new DemoFile("local", DemoOptions.GATEWAYS, DemoOptions.USUAL_ZONES);
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final long MAX_BALLAST_BYTES = 2 << 20;
     private static final int HTTP_PORT = 8080;
     private static final int MANAGEMENT_PORT = 9080;
     private static final int UDP_PORT = 7400;
@@ -46,54 +47,27 @@ record DemoLayout(Path directory, DemoOptions options, String secret, int initia
     /** A short log pattern for progress messages. The nodes' own logs would repeat everything for each node. */
     private static final String PATTERN = "%d{HH:mm:ss} %5p %m%n%wEx";
 
-    private record Stored(int initialNodes, int zones) {}
-
     /** Reads the directory, or prepares a new one. Blocks. */
     static DemoLayout of(Path directory, DemoOptions options) {
         String secret = OwnSecret.of(directory, new SecureRandom());
         int existing = IntStream.rangeClosed(1, DemoOptions.MAX_NODES)
                 .filter(number -> Files.exists(directory.resolve(name(number)))).max().orElse(0);
-        Stored stored;
-        if (Files.exists(directory.resolve(FILE))) {
-            stored = read(directory.resolve(FILE));
-        } else if (existing > 0) { // up to version 0.4.0, every demo had five nodes in three zones, and no file
-            stored = new Stored(DemoOptions.GATEWAYS, DemoOptions.USUAL_ZONES);
-        } else {
-            stored = new Stored(options.nodes(), 0);
+        Optional<DemoFile> found = DemoFile.read(directory);
+        DemoFile before = found.orElse(existing > 0 ? OLD_DEMO : new DemoFile(CLUSTER, options.nodes(), 0));
+        DemoFile stored = new DemoFile(before.cluster(), before.initialNodes(), options.zones().orElse(before.zones()));
+        if (!found.equals(Optional.of(stored))) {
+            stored.write(directory);
         }
-        Stored next = new Stored(stored.initialNodes(), options.zones().orElse(stored.zones()));
-        if (existing == 0 || !next.equals(stored)) {
-            write(directory.resolve(FILE), next);
-        }
-        return new DemoLayout(directory, options, secret, next.initialNodes(),
-                Math.max(options.nodes(), Math.max(existing, next.initialNodes())), next.zones());
+        return new DemoLayout(directory, options, secret, stored,
+                Math.max(options.nodes(), Math.max(existing, stored.initialNodes())));
     }
 
-    private static Stored read(Path file) {
-        try {
-            Matcher content = CONTENT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-            if (content.matches()) {
-                Stored stored = new Stored(Integer.parseInt(content.group(1)), Integer.parseInt(content.group(2)));
-                if (stored.initialNodes() >= DemoOptions.GATEWAYS && stored.initialNodes() <= DemoOptions.MAX_NODES
-                        && stored.zones() <= DemoOptions.MAX_ZONES) {
-                    return stored;
-                }
-            }
-        } catch (IOException e) {
-            throw new SettingException("cannot read " + file + ": " + e);
-        }
-        throw new SettingException(file + " is corrupt: remove the file, and start once with --zones N");
+    String cluster() {
+        return stored.cluster();
     }
 
-    private static void write(Path file, Stored stored) {
-        try {
-            Path draft = Files.writeString(file.resolveSibling(FILE + ".new"),
-                    "initial-nodes=" + stored.initialNodes() + "\nzones=" + stored.zones() + "\n",
-                    StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new SettingException("cannot write " + file + ": " + e);
-        }
+    NodeScale scale() {
+        return new NodeScale(cluster().equals(CLUSTER) ? SLOTS : SlotSpace.DEFAULT, TICK, MAX_BALLAST_BYTES);
     }
 
     static String name(int number) {
@@ -114,6 +88,7 @@ record DemoLayout(Path directory, DemoOptions options, String secret, int initia
 
     /** The settings of one node. They override the environment, including any secret. */
     Map<String, Object> settings(int number) {
+        int zones = stored.zones();
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", port(HTTP_PORT, number));
@@ -124,9 +99,9 @@ record DemoLayout(Path directory, DemoOptions options, String secret, int initia
         settings.put("kadmos.node.remember-zone", zones > 0);
         settings.put("kadmos.node.data-dir", directory.resolve(name(number)).toString());
         settings.put("kadmos.node.stop-delay", "0s");
-        settings.put("kadmos.cluster.name", CLUSTER);
-        settings.put("kadmos.cluster.initial-members",
-                IntStream.rangeClosed(1, initialNodes).mapToObj(DemoLayout::name).collect(Collectors.joining(",")));
+        settings.put("kadmos.cluster.name", cluster());
+        settings.put("kadmos.cluster.initial-members", IntStream.rangeClosed(1, stored.initialNodes())
+                .mapToObj(DemoLayout::name).collect(Collectors.joining(",")));
         settings.put("kadmos.cluster.secret", secret);
         settings.put("kadmos.cluster.keyring-dir", "");
         settings.put("kadmos.peer.port", port(UDP_PORT, number));

@@ -49,7 +49,7 @@ final class NodeLauncher {
 
     private Launched withGateway(int number) {
         ApplicationContextInitializer<GenericApplicationContext> beans = context -> {
-            context.registerBean(NodeScale.class, () -> DemoLayout.SCALE);
+            context.registerBean(NodeScale.class, layout::scale);
             context.registerBean(DemoController.class, () -> controllers.apply(DemoLayout.name(number)));
         };
         ConfigurableApplicationContext context = new SpringApplicationBuilder(application).initializers(beans)
@@ -66,7 +66,7 @@ final class NodeLauncher {
         sources.addFirst(new MapPropertySource("demo", layout.settings(number)));
         KadmosSettings settings = new Binder(ConfigurationPropertySources.from(sources),
                 new PropertySourcesPlaceholdersResolver(sources)).bindOrCreate("kadmos", KadmosSettings.class);
-        BareNode bare = new BareNode(settings, DemoLayout.SCALE, gateway.build());
+        BareNode bare = new BareNode(settings, layout.scale(), gateway.build());
         return new Launched(bare.node(), bare::close);
     }
 }

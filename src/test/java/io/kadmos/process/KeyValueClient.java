@@ -41,8 +41,15 @@ final class KeyValueClient implements AutoCloseable {
         this.pauses = pauses;
     }
 
+    /** The HTTP port of a node. */
+    @FunctionalInterface
+    interface Gateway {
+
+        HttpRequest.Builder request(String path);
+    }
+
     /** Makes one attempt, without retrying. */
-    Outcome attempt(ProcessNode gateway, String key, Action action) throws InterruptedException {
+    Outcome attempt(Gateway gateway, String key, Action action) throws InterruptedException {
         int number = history.nextNumber();
         HttpRequest request = request(gateway.request("/kv/" + key), action, number);
         long calledAt = System.nanoTime();

@@ -12,10 +12,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
+import io.kadmos.process.KeyValueClient.Gateway;
 import io.kadmos.simulation.checkers.Attempt;
 import io.kadmos.simulation.checkers.Attempt.Action;
 import io.kadmos.simulation.checkers.Attempt.Condition;
@@ -35,7 +37,7 @@ final class Load implements AutoCloseable {
     private static final int REPEATED_ONE_IN = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final ProcessCluster cluster;
+    private final Supplier<List<Gateway>> gateways;
     private final String prefix;
     private final ObservedHistory history = new ObservedHistory();
     private final Pauses pauses = new Pauses(System.nanoTime());
@@ -53,7 +55,12 @@ final class Load implements AutoCloseable {
 
     /** Sends nothing until {@link #start}. The prefix separates this load's keys from those of other loads. */
     Load(ProcessCluster cluster, String prefix) {
-        this.cluster = cluster;
+        this(() -> gatewaysOf(cluster), prefix);
+    }
+
+    /** The same, through whichever gateways the supplier returns at the time of an attempt. */
+    Load(Supplier<List<Gateway>> gateways, String prefix) {
+        this.gateways = gateways;
         this.prefix = prefix;
         this.shared = new SharedKeys(prefix, history);
     }
@@ -183,9 +190,13 @@ final class Load implements AutoCloseable {
         }
     }
 
-    private ProcessNode drawGateway(RandomGenerator random) {
-        List<ProcessNode> running = cluster.running();
-        List<ProcessNode> known = running.isEmpty() ? cluster.nodes() : running;
+    private Gateway drawGateway(RandomGenerator random) {
+        List<Gateway> known = gateways.get();
         return known.get(random.nextInt(known.size()));
+    }
+
+    private static List<Gateway> gatewaysOf(ProcessCluster cluster) {
+        List<ProcessNode> running = cluster.running();
+        return (running.isEmpty() ? cluster.nodes() : running).stream().<Gateway>map(node -> node::request).toList();
     }
 }

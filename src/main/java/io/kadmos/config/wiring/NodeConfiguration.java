@@ -42,7 +42,6 @@ import io.kadmos.dht.node.NodeSettings;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeProfile;
-import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
@@ -252,7 +251,7 @@ class NodeConfiguration {
         KademliaSettings paper = KademliaSettings.DEFAULT;
         return new NodeSettings(
                 new BootstrapPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
-                        SlotSpace.DEFAULT, !settings.peer().seeds().isEmpty()),
+                        scale.slots(), !settings.peer().seeds().isEmpty()),
                 new KademliaSettings(settings.kademlia().k(), settings.kademlia().alpha(), paper.replacements(),
                         paper.bucketRefresh(), paper.callTimeout()),
                 MembershipSettings.DEFAULT,
