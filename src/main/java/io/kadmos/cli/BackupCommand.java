@@ -22,6 +22,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
 /** {@code kadmos backup}. */

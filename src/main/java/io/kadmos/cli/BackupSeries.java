@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.kadmos.client.internal.ClientFailure;
+
 /**
  * The backups that {@code kadmos backup} has named in one directory, for one prefix. Only backups of the same cluster
  * ID are ever deleted, so that the backups of a new, empty cluster cannot displace those of the cluster it replaces.
@@ -74,7 +76,7 @@ record BackupSeries(Path directory, String prefix) {
             BackupScan backup = new BackupScan(in);
             return backup.next() != null && backup.clusterId().equals(clusterId);
         } catch (IOException e) {
-            terminal.report("Warning: " + file + " is kept because it is unreadable: " + Failure.describe(e));
+            terminal.report("Warning: " + file + " is kept because it is unreadable: " + ClientFailure.describe(e));
             return false;
         }
     }

@@ -7,6 +7,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos can-stop}. */
@@ -62,8 +65,8 @@ final class CanStopCommand implements Action {
         return nodes.send(new Request("GET", "/cluster/stop-check").parameter("node", node), response -> {
             try {
                 return response.jsonWith("safe");
-            } catch (Failure failure) {
-                throw response.status() == 404 && !String.valueOf(failure.getMessage()).contains("/cluster/nodes")
+            } catch (ClientFailure failure) {
+                throw response.status() == 404 && !failure.getMessage().contains("/cluster/nodes")
                         ? new Failure(response.url() + " has no stop check; --url must lead to a node of version 0.3.0"
                                 + " or later, which can check any other node")
                         : failure;

@@ -17,6 +17,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
+import io.kadmos.client.internal.ClientFailure;
+
 /** The entry point of the command line client: parses the arguments, runs one command and returns its exit code. */
 @Command(name = "kadmos", synopsisSubcommandLabel = "COMMAND",
         description = "Reads and writes keys, backs up and operates a Kadmos cluster.", footer = {
@@ -96,9 +98,9 @@ public final class Cli {
             }
             terminal.report("For usage, run: " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
             return Failure.USAGE;
-        } catch (Failure failure) {
+        } catch (ClientFailure failure) {
             terminal.fail(failure);
-            return failure.exitCode();
+            return Failure.exitCode(failure);
         } finally {
             terminal.end();
         }

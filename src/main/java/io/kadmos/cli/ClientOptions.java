@@ -1,8 +1,6 @@
 package io.kadmos.cli;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+import io.kadmos.client.internal.Exchanges;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.OptionNames;
+
 /** The options of every command that sends requests. An option takes precedence over its environment variable. */
 final class ClientOptions {
+
+    static final OptionNames NAMES = new OptionNames("--url", "--token-file or KADMOS_TOKEN",
+            "--ca-file and --cert-file");
 
     private static final String DEFAULT_URL = "http://localhost:8080";
     private static final int MAX_TOKEN_FILE_BYTES = 64 << 10;
@@ -64,16 +69,16 @@ final class ClientOptions {
         }
         String all = Optional.ofNullable(urls).or(() -> terminal.variable("KADMOS_URL")).orElse(DEFAULT_URL);
         List<String> addresses = Stream.of(all.split(",")).map(String::strip).filter(url -> !url.isEmpty())
-                .map(ClientOptions::checked).toList();
+                .map(url -> Nodes.checked(url, NAMES)).toList();
         if (addresses.isEmpty()) {
             throw Failure.usage("--url must name at least one node");
         }
         Tls tls = new Tls(file(caFile, "KADMOS_CA_FILE", terminal), file(certFile, "KADMOS_CERT_FILE", terminal),
                 file(keyFile, "KADMOS_KEY_FILE", terminal));
         boolean needsTls = addresses.stream().anyMatch(url -> url.toLowerCase(Locale.ROOT).startsWith("https:"));
-        Exchanges exchanges = new Exchanges(needsTls ? tls.context() : Tls.unused(), tokens(terminal));
+        Exchanges exchanges = new Exchanges(needsTls ? tls.context() : Tls.unused(), tokens(terminal), NAMES);
         terminal.atEnd(exchanges::close);
-        Nodes nodes = new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal);
+        Nodes nodes = new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal::warn);
         return retryFor == null ? nodes : nodes.retryingRefusals();
     }
 
@@ -87,21 +92,6 @@ final class ClientOptions {
 
     private static @Nullable Path file(@Nullable Path option, String variable, Terminal terminal) {
         return option != null ? option : terminal.variable(variable).map(Path::of).orElse(null);
-    }
-
-    /** Returns the URL without a final slash. It may have a path, under which a proxy serves the API. */
-    private static String checked(String url) {
-        if (url.contains("@")) {
-            throw Failure.usage("a URL must not contain credentials; use --token-file or KADMOS_TOKEN");
-        }
-        try {
-            URI uri = new URI(url);
-            if (url.matches("(?i)https?://[^?#]+") && uri.getHost() != null && uri.getPort() <= 0xffff) {
-                return url.replaceFirst("/+$", "");
-            }
-        } catch (URISyntaxException _) { // reported below
-        }
-        throw Failure.usage("a URL must have the form http://host:8080 or https://host:8080, not \"" + url + "\"");
     }
 
     /** Reads a file again for each request, because Kubernetes replaces a pod's token. A pipe can be read only once. */

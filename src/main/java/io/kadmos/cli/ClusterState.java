@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
+import io.kadmos.client.internal.Nodes;
 import io.kadmos.format.Json;
 
 /**

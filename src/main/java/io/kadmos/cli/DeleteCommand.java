@@ -6,6 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos delete}. */

@@ -7,6 +7,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
 /** {@code kadmos drain}. Every request names the node, so that a load balancer cannot make another node drain. */
@@ -76,7 +80,7 @@ final class DrainCommand implements Action {
                 if (name == null || name.equals(candidate.get("/cluster").object("self").text("name"))) {
                     return candidate;
                 }
-            } catch (Failure failure) {
+            } catch (ClientFailure failure) {
                 terminal.report("Warning: " + failure.getMessage());
             }
         }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 
+import io.kadmos.client.internal.ClientFailure;
+
 /** Ends a command with a message and an exit code. */
-final class Failure extends RuntimeException {
+final class Failure extends ClientFailure {
 
     static final int FAILED = 1;
     static final int USAGE = 2;
@@ -25,6 +27,11 @@ final class Failure extends RuntimeException {
         this(FAILED, message);
     }
 
+    /** An exit code that needs no message. */
+    static Failure silent(int exitCode) {
+        return new Failure(exitCode, "");
+    }
+
     static Failure usage(String message) {
         return new Failure(USAGE, message);
     }
@@ -38,16 +45,15 @@ final class Failure extends RuntimeException {
         });
     }
 
-    /** The first message in a chain of causes. Many exceptions of the HTTP client have none of their own. */
-    static String describe(Throwable thrown) {
-        Throwable cause = thrown;
-        while (cause.getMessage() == null && cause.getCause() != null) {
-            cause = cause.getCause();
+    /** The exit code for a failure of a command or of one of its requests. */
+    static int exitCode(ClientFailure failure) {
+        if (failure instanceof Failure own) {
+            return own.exitCode;
         }
-        return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
-    }
-
-    int exitCode() {
-        return exitCode;
+        return switch (failure.status()) {
+            case 404 -> failure.type().endsWith("not-found") ? NOT_FOUND : FAILED;
+            case 412 -> CONDITION_FAILED;
+            default -> failure.type().equals(INVALID) ? USAGE : FAILED;
+        };
     }
 }

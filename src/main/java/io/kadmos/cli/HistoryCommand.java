@@ -12,6 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.KeyListing;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos history}. */
@@ -50,7 +54,7 @@ final class HistoryCommand implements Action {
                 "no policy keeps a history of this key; see kadmos usage")), StandardCharsets.UTF_8);
         try {
             var _ = probe(nodes, folder); // without the permission, the listing would only be empty
-        } catch (Failure failure) {
+        } catch (ClientFailure failure) {
             throw new Failure("cannot read " + folder + ": " + failure.getMessage());
         }
         List<Json> versions = new ArrayList<>();

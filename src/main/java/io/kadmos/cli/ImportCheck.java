@@ -7,6 +7,10 @@ import java.time.InstantSource;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.backup.BackupFormat;
@@ -68,9 +72,9 @@ final class ImportCheck {
     private static Json accepted(Response response, String key) throws IOException {
         try {
             return response.jsonWith("imported");
-        } catch (Failure failure) {
+        } catch (ClientFailure failure) {
             // Only the header has the same line number as in the file.
-            throw new Failure(failure.exitCode(), "nothing was written: " + String.valueOf(failure.getMessage())
+            throw new Failure(Failure.exitCode(failure), "nothing was written: " + failure.getMessage()
                     .replaceFirst("^line [23]", Matcher.quoteReplacement("key " + key)));
         }
     }

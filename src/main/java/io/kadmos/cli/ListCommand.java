@@ -4,6 +4,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.KeyListing;
+
 /** {@code kadmos list}. */
 @Command(description = "Print all keys that start with a prefix, in byte order.", footer = {
         "%nWith --json, each line also has the key's size, ETag and content type.", "%nExample:",

@@ -3,6 +3,7 @@ package io.kadmos.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos login}. It stores nothing, so no credential outlives a job on a shared machine. */

@@ -7,6 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.KeyListing;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** Deletes all keys with a prefix in batches, after a preview and a confirmation. */
@@ -41,7 +45,7 @@ final class PrefixDelete {
             terminal.confirm("Delete them?", isConfirmed);
             try {
                 deleteAll();
-            } catch (Failure failure) {
+            } catch (ClientFailure failure) {
                 throw new Failure("stopped after " + deleted + " of " + keys + " keys: " + failure.getMessage());
             }
         }

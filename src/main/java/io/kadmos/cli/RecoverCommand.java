@@ -7,6 +7,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
 /** {@code kadmos recover}. It confirms exactly the disks that its preview has shown. */
@@ -53,9 +57,9 @@ final class RecoverCommand implements Action {
     static Json preview(Response response) throws IOException {
         try {
             return response.jsonWith("clusterId");
-        } catch (Failure refusal) {
+        } catch (ClientFailure refusal) {
             if (response.status() == 409) {
-                throw new Response.Unavailable(String.valueOf(refusal.getMessage()), true);
+                throw new Response.Unavailable(refusal.getMessage(), true);
             }
             throw refusal;
         }

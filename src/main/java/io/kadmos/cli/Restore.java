@@ -5,6 +5,9 @@ import java.io.InputStream;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /**
@@ -51,7 +54,7 @@ final class Restore implements AutoCloseable {
                 confirmedLines = scan.lines();
                 isScanAtNextPart = true;
             }
-        } catch (Failure failure) {
+        } catch (ClientFailure failure) {
             if (confirmedLines > 0) {
                 terminal.report(
                         "The first " + confirmedLines + " lines are restored, with " + imported + " keys. Counts"

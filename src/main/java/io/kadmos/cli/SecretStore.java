@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
+import io.kadmos.client.internal.Exchanges;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
 /** The Secrets in the namespace of this pod, accessed with the pod's service account. */
@@ -27,8 +31,8 @@ final class SecretStore {
         String url = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
                 + terminal.variable("KUBERNETES_SERVICE_PORT").orElse("443");
         Exchanges exchanges = new Exchanges(new Tls(serviceAccount.resolve("ca.crt"), null, null).context(),
-                () -> Optional.of(read(serviceAccount.resolve("token"))));
-        apiServer = new Nodes(List.of(url), exchanges, RETRY_FOR, terminal).retryingRefusals();
+                () -> Optional.of(read(serviceAccount.resolve("token"))), ClientOptions.NAMES);
+        apiServer = new Nodes(List.of(url), exchanges, RETRY_FOR, terminal::warn).retryingRefusals();
         collection = "/api/v1/namespaces/" + read(serviceAccount.resolve("namespace")) + "/secrets/";
     }
 

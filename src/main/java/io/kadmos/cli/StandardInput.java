@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.client.internal.Request;
+
 /**
  * Standard input as a request body that can be sent again. Small input is kept in memory, and a redirected file is read
  * in place. A pipe is copied to a temporary file, which on Unix has no name and so cannot outlive the process.

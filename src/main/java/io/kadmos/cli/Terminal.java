@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.kadmos.client.internal.ClientFailure;
+
 /**
  * The standard streams and the environment of a command. Results go to standard output, and everything else to standard
  * error. Every line of text is escaped, so that neither a key nor a server's message can control the terminal.
@@ -159,9 +161,13 @@ final class Terminal {
         err.println(escape(line));
     }
 
+    void warn(String message) {
+        report("Warning: " + message);
+    }
+
     /** Reports the failure that ends the command, unless the reader of a pipe has merely had enough. */
-    void fail(Failure failure) {
-        String message = String.valueOf(failure.getMessage());
+    void fail(ClientFailure failure) {
+        String message = failure.getMessage();
         if (!isOutputClosed) {
             try {
                 flush();
@@ -169,7 +175,7 @@ final class Terminal {
                 report("Error: " + second.getMessage());
             }
         }
-        if (!isOutputClosed || !message.endsWith("Broken pipe")) {
+        if (!message.isEmpty() && !(isOutputClosed && message.endsWith("Broken pipe"))) {
             report("Error: " + message);
         }
     }

@@ -13,9 +13,10 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.pem.PemContent;
+
+import io.kadmos.client.internal.ClientFailure;
 
 /** The PEM files with which the client verifies nodes and identifies itself. Each is optional. */
 record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile) {
@@ -32,7 +33,7 @@ record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFil
         try {
             return context(keyManagers(), trustManagers());
         } catch (GeneralSecurityException | IOException e) {
-            throw new Failure("cannot set up TLS: " + Failure.describe(e));
+            throw new Failure("cannot set up TLS: " + ClientFailure.describe(e));
         }
     }
 

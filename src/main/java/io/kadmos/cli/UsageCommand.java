@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos usage}. */

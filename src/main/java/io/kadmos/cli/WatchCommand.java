@@ -1,19 +1,16 @@
 package io.kadmos.cli;
 
-import java.io.BufferedReader;
-import java.io.EOFException;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.client.internal.ChangeStream;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
-/** {@code kadmos watch}. Reads server-sent events, and resumes at the last event ID on any node. */
+/** {@code kadmos watch}. */
 @Command(description = "Print changes of the keys that start with a prefix, until interrupted.", footer = {
         "%nEach line is put, delete or expire, and a key. The stream resumes by itself after a failure.",
         "If it cannot resume without a gap, it prints reset; then list the keys again.", "%nExample:",
@@ -29,52 +26,29 @@ final class WatchCommand implements Action {
     @Mixin
     ClientOptions options = new ClientOptions();
 
-    private @Nullable String lastId;
-
     @Override
     public void run(Terminal terminal) {
         if (withValues && !options.isJson) {
             throw Failure.usage("--values requires --json");
         }
-        Nodes nodes = options.connect(terminal);
-        nodes.<Boolean>resume(() -> new Request("GET", "/kv/").prefix(prefix).parameter("follow", "")
-                .parameter("reset", "").parameter("values", withValues ? "true" : null).slow()
-                .header("Last-Event-ID", lastId), response -> {
-                    throw new EOFException(follow(response, nodes, terminal));
-                });
+        new ChangeStream(options.connect(terminal), () -> new Request("GET", "/kv/").prefix(prefix)
+                .parameter("follow", "").parameter("reset", "").parameter("values", withValues ? "true" : null),
+                new Printer(terminal, options.isJson)).follow();
     }
 
-    /** Prints the changes until the stream ends, and returns why it has ended. */
-    private String follow(Response response, Nodes nodes, Terminal terminal) throws IOException {
-        BufferedReader lines = response.lines("text/event-stream");
-        nodes.progressed();
-        terminal.report("Watching through " + response.url());
-        Map<String, String> fields = new HashMap<>();
-        String reason = "the node ended the stream";
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            String[] field = line.split(": ?", 2);
-            if (line.isEmpty()) {
-                dispatch(fields, response, terminal);
-                fields.clear();
-            } else if (line.startsWith(": ")) {
-                reason = field[1];
-            } else if (field.length == 2) {
-                fields.put(field[0], field[1]);
-            }
+    private record Printer(Terminal terminal, boolean isJson) implements ChangeStream.Listener {
+
+        @Override
+        public void opened(Response response) {
+            terminal.report("Watching through " + response.url());
         }
-        return reason;
-    }
 
-    private void dispatch(Map<String, String> fields, Response response, Terminal terminal) {
-        String event = fields.get("event");
-        String data = fields.get("data");
-        if (event != null && data != null) {
-            Json change = response.parse(data);
-            terminal.print(options.isJson
+        @Override
+        public void received(String event, Json change) {
+            terminal.print(isJson
                     ? new Json().put("event", event).putAll(change).toString()
                     : event + (change.has("key") ? " " + change.text("key") : ""));
             terminal.flush();
         }
-        lastId = fields.getOrDefault("id", lastId);
     }
 }

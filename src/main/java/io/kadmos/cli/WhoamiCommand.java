@@ -4,6 +4,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos whoami}. */

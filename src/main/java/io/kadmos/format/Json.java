@@ -17,7 +17,8 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * A JSON object. It uses only Jackson's streaming API, because initializing a mapper would double the time of a short
- * command. A missing member reads as empty, so that the client works with nodes of other versions.
+ * command. A missing member reads as empty, so that the client works with nodes of other versions. This class is also
+ * in the jar of the Java client, so it must compile for Java 17.
  */
 public final class Json {
 
@@ -29,7 +30,7 @@ public final class Json {
     public static Optional<Json> parse(String text) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             return parser.nextToken() == JsonToken.START_OBJECT ? Optional.of(read(parser)) : Optional.empty();
-        } catch (JacksonException _) {
+        } catch (JacksonException e) {
             return Optional.empty();
         }
     }
@@ -124,22 +125,24 @@ public final class Json {
         return text.toString();
     }
 
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch
     private static void write(@Nullable Object value, JsonGenerator out) {
-        switch (value) {
-            case null -> out.writeNull();
-            case Json object -> {
-                out.writeStartObject();
-                object.members.forEach((name, member) -> write(member, out.writeName(name)));
-                out.writeEndObject();
-            }
-            case List<?> list -> {
-                out.writeStartArray();
-                list.forEach(element -> write(element, out));
-                out.writeEndArray();
-            }
-            case Number number -> out.writeNumber(number.toString());
-            case Boolean truth -> out.writeBoolean(truth);
-            default -> out.writeString(value.toString());
+        if (value == null) {
+            out.writeNull();
+        } else if (value instanceof Json object) {
+            out.writeStartObject();
+            object.members.forEach((name, member) -> write(member, out.writeName(name)));
+            out.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            out.writeStartArray();
+            list.forEach(element -> write(element, out));
+            out.writeEndArray();
+        } else if (value instanceof Number number) {
+            out.writeNumber(number.toString());
+        } else if (value instanceof Boolean truth) {
+            out.writeBoolean(truth);
+        } else {
+            out.writeString(value.toString());
         }
     }
 }

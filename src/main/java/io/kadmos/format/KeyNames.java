@@ -1,7 +1,6 @@
 package io.kadmos.format;
 
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.problem.Problem;
@@ -12,10 +11,6 @@ import io.kadmos.problem.Problem.Kind;
  * control characters, and dot segments, whether raw, encoded or with parameters. Thread-safe.
  */
 public record KeyNames(int maxBytes) {
-
-    /** A dot may be encoded, a slash too; what follows a semicolon would be the segment's parameters. */
-    private static final Pattern DOT_SEGMENT = Pattern
-            .compile("(?i)(?:^|/|%2f|\\\\|%5c)(?:\\.|%2e){1,2}(?:$|/|%2f|\\\\|%5c|;|%3b)");
 
     /** A key from elsewhere than a path. @throws Problem if no path could carry it */
     public Key of(String text) {
@@ -41,8 +36,7 @@ public record KeyNames(int maxBytes) {
 
     /** Whether a proxy, or the web server in front of this class, might rewrite or drop a segment of a path. */
     public static boolean hasDotSegment(String path) {
-        boolean candidate = path.indexOf('.') >= 0 || path.indexOf('%') >= 0;
-        return candidate && DOT_SEGMENT.matcher(path).find();
+        return DotSegments.occurIn(path);
     }
 
     private static void check(String key) {

@@ -32,6 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.client.internal.Exchanges;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TestAuthority;
@@ -288,11 +292,12 @@ final class CliIT {
                 CliTest.HEADER + entry("rejected/a", "'etag':''") + line + "{\"keys\":2}\n");
         assertThat(run("restore", file.toString()).err()).contains("nothing was written");
         assertThat(run("list", "rejected/").succeeded()).isEmpty();
-        Exchanges direct = new Exchanges(Tls.unused(), () -> Optional.of("the-token-of-admin"));
+        Exchanges direct = new Exchanges(Tls.unused(), () -> Optional.of("the-token-of-admin"), ClientOptions.NAMES);
         byte[] alone = (CliTest.HEADER + line + "{\"keys\":1}\n").getBytes(StandardCharsets.UTF_8);
-        try (Response response = direct.send(url,
-                new Request("POST", "/cluster/import").body(Request.Body.of(alone)))) {
-            assertThat(response.status()).isEqualTo(400);
+        try {
+            assertThat(new Nodes(List.of(url), direct, Duration.ZERO, _ -> {})
+                    .send(new Request("POST", "/cluster/import").body(Request.Body.of(alone)), Response::status))
+                    .isEqualTo(400);
         } finally {
             direct.close();
         }

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.client.internal.Exchanges;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 
 /** Help, usage errors, and retries against a server that fails in a chosen way. */
 final class CliTest {
@@ -263,9 +269,10 @@ final class CliTest {
             Nodes.pause(request.idleLimit().plusSeconds(2));
             respond(exchange, 200, 0, "");
         });
-        Exchanges exchanges = new Exchanges(Tls.unused(), Optional::empty);
-        try (Response response = exchanges.send(url, request)) {
-            assertThat(response.status()).isEqualTo(200);
+        Exchanges exchanges = new Exchanges(Tls.unused(), Optional::empty, ClientOptions.NAMES);
+        try {
+            assertThat(new Nodes(List.of(url), exchanges, Duration.ZERO, _ -> {}).send(request, Response::status))
+                    .isEqualTo(200);
         } finally {
             exchanges.close();
         }

@@ -1,4 +1,4 @@
-package io.kadmos.cli;
+package io.kadmos.client.internal;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -8,20 +8,18 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.format.Json;
 
 /** Lists the keys with a prefix. A broken listing continues after the last key, on any node. */
-final class KeyListing {
+public final class KeyListing {
 
-    private final Nodes nodes;
     private final Consumer<Json> entries;
     private @Nullable String last;
 
-    private KeyListing(Nodes nodes, Consumer<Json> entries) {
-        this.nodes = nodes;
+    private KeyListing(Consumer<Json> entries) {
         this.entries = entries;
     }
 
     /** Passes the metadata of each key to a consumer, in byte order. */
-    static void forEach(Nodes nodes, String prefix, Consumer<Json> entries) {
-        KeyListing listing = new KeyListing(nodes, entries);
+    public static void forEach(Nodes nodes, String prefix, Consumer<Json> entries) {
+        KeyListing listing = new KeyListing(entries);
         nodes.resume(() -> new Request("GET", "/kv/").prefix(prefix).parameter("after", listing.last).slow()
                 .header("Accept", "application/x-ndjson"), listing::read);
     }
@@ -35,7 +33,7 @@ final class KeyListing {
             }
             last = entry.text("key");
             entries.accept(entry);
-            nodes.progressed();
+            response.progressed();
         }
         return true;
     }

@@ -1,0 +1,110 @@
+package io.kadmos.client;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.format.Json;
+
+/** One version of a key, with its value. Immutable. */
+public final class Entry {
+
+    private static final int MAX_BYTES = 64 << 20;
+
+    private final String key;
+    private final byte[] value;
+    private final String etag;
+    private final String contentType;
+    private final String contentEncoding;
+    private final String expiresAt;
+
+    private Entry(String key, byte[] value, Json fields) {
+        this.key = key;
+        this.value = value;
+        this.etag = fields.text("etag");
+        this.contentType = fields.text("contentType");
+        this.contentEncoding = fields.text("contentEncoding");
+        this.expiresAt = fields.text("expiresAt");
+    }
+
+    /** Reads a key. A read that breaks starts again, so that a concurrent write cannot make it fail. */
+    static Optional<Entry> read(Nodes nodes, String key) {
+        return nodes.send(Request.ofKey("GET", key), response -> {
+            if (response.isAbsent()) {
+                return Optional.empty();
+            }
+            response.confirmedBy("Kadmos-Version").allowPauses();
+            byte[] value = response.length() > MAX_BYTES ? null : response.body().readNBytes(MAX_BYTES + 1);
+            if (value == null || value.length > MAX_BYTES) {
+                throw new ClientFailure("the value of " + key + " must be read with download(), because it has more"
+                        + " than 64 MiB");
+            }
+            return Optional.of(new Entry(key, value, new Json().put("etag", response.header("Kadmos-Version"))
+                    .put("contentType", response.header("Content-Type"))
+                    .put("contentEncoding", response.header("Content-Encoding"))
+                    .put("expiresAt", response.header("Kadmos-Expires-At"))));
+        });
+    }
+
+    /** The entry in a listing, event or batch result. If its value was omitted, the key is read and may be gone. */
+    static Optional<Entry> of(Nodes nodes, String key, Json fields) {
+        if (fields.has("text")) {
+            return Optional.of(new Entry(key, fields.text("text").getBytes(StandardCharsets.UTF_8), fields));
+        }
+        return fields.has("value")
+                ? Optional.of(new Entry(key, Base64.getDecoder().decode(fields.text("value")), fields))
+                : read(nodes, key);
+    }
+
+    public String key() {
+        return key;
+    }
+
+    /** A copy of the value, as it is stored. */
+    public byte[] bytes() {
+        return value.clone();
+    }
+
+    /**
+     * The value as text.
+     *
+     * @throws KadmosException if the value is not valid UTF-8
+     */
+    public String text() {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString();
+        } catch (CharacterCodingException e) {
+            throw new KadmosException(new ClientFailure("the value of " + key + " must be UTF-8 to be read as text"));
+        }
+    }
+
+    /** The version, for {@link WriteOption#ifMatch}. */
+    public String etag() {
+        return etag;
+    }
+
+    public String contentType() {
+        return contentType;
+    }
+
+    /** When the value expires; empty if it has no TTL. */
+    public Optional<Instant> expiresAt() {
+        return expiresAt.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(expiresAt));
+    }
+
+    String contentEncoding() {
+        return contentEncoding;
+    }
+
+    /** Omits the value, which may be secret. */
+    @Override
+    public String toString() {
+        return key + " (" + value.length + " bytes, ETag " + etag + ")";
+    }
+}

@@ -1,0 +1,302 @@
+package io.kadmos.client;
+
+import static io.kadmos.client.KadmosException.translating;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Deadline;
+import io.kadmos.client.internal.Download;
+import io.kadmos.client.internal.Exchanges;
+import io.kadmos.client.internal.Lease;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.OptionNames;
+import io.kadmos.client.internal.Request;
+import io.kadmos.format.Json;
+
+/**
+ * A client of a Kadmos cluster. Create one for the application, and share it among all threads.
+ *
+ * <pre>{@code
+ * try (KadmosClient kadmos = KadmosClient.connect("http://node-0:8080", "http://node-1:8080")) {
+ *     kadmos.put("greeting", "hello");
+ * }
+ * }</pre>
+ *
+ * <p>
+ * All methods block. After a temporary failure, the client repeats the request on the next node, and a repeated write
+ * is applied at most once. Every failure is a {@link KadmosException}, also an interrupt, whose flag stays set.
+ */
+public final class KadmosClient implements AutoCloseable {
+
+    static final Logger LOG = System.getLogger(KadmosClient.class.getPackageName());
+
+    private static final OptionNames NAMES = new OptionNames("the URL", "Builder.token", "Builder.sslContext");
+
+    private final Exchanges exchanges;
+    private final Nodes nodes;
+
+    /** Opens the bytes of a value, which must be the same each time. */
+    @FunctionalInterface
+    public interface Source {
+
+        /** Returns a new stream for each attempt. The client closes the stream. */
+        InputStream open() throws IOException;
+    }
+
+    private KadmosClient(Exchanges exchanges, Nodes nodes) {
+        this.exchanges = exchanges;
+        this.nodes = nodes;
+    }
+
+    /** A client with the default options, as from {@link #builder}. */
+    public static KadmosClient connect(String... urls) {
+        return builder(urls).build();
+    }
+
+    /**
+     * Begins a client of one or more nodes or load balancers, which it tries in this order.
+     *
+     * @param urls such as {@code http://host:8080}
+     * @throws IllegalArgumentException if there is no URL, or one is malformed
+     */
+    public static Builder builder(String... urls) {
+        if (urls.length == 0) {
+            throw new IllegalArgumentException("there must be at least one URL");
+        }
+        try {
+            return new Builder(Stream.of(urls).map(url -> Nodes.checked(url.strip(), NAMES)).toList());
+        } catch (ClientFailure e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Reads a key with a value of at most 64 MiB; empty if the key does not exist. */
+    public Optional<Entry> get(String key) {
+        return translating(() -> Entry.read(nodes, key));
+    }
+
+    /** Stores a text in UTF-8, and returns the new ETag. */
+    public String put(String key, String value, WriteOption... options) {
+        return translating(() -> put(key, Operation.TEXT, options, constant(Request.utf8(value))));
+    }
+
+    /** Stores bytes, and returns the new ETag. */
+    public String put(String key, byte[] value, WriteOption... options) {
+        return translating(() -> put(key, Operation.BINARY, options, constant(value.clone())));
+    }
+
+    /** Stores a value of any size without holding it in memory, and returns the new ETag. */
+    public String upload(String key, Source value, WriteOption... options) {
+        try (Upload upload = new Upload(value)) {
+            return translating(() -> put(key, Operation.BINARY, options, upload::nextAttempt));
+        }
+    }
+
+    /**
+     * Writes one version of a value of any size to a stream, which stays open. After a failure, the stream may have
+     * received a part of the value.
+     *
+     * @return false if the key does not exist
+     * @throws IOException if the stream fails
+     */
+    public boolean download(String key, OutputStream out) throws IOException {
+        try {
+            Download.run(nodes, key, response -> {}, (block, length) -> {
+                try {
+                    out.write(block, 0, length);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            return true;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (ClientFailure failure) {
+            if (failure.type().equals("/problems/not-found")) {
+                return false;
+            }
+            throw new KadmosException(failure);
+        }
+    }
+
+    /** Deletes a key, which need not exist. */
+    public void delete(String key, WriteOption... options) {
+        translating(() -> nodes.send(write("DELETE", key, WriteOption.fields(options)),
+                response -> response.confirmedBy("Kadmos-Replicas").status()));
+    }
+
+    /**
+     * Replaces a text with a function of it, atomically and at most once, and returns the new text. The key keeps its
+     * expiry and its content type. The function gets an empty argument if the key does not exist. It is called again
+     * whenever another client has changed the key in between, so it must have no side effects.
+     */
+    public String update(String key, Function<Optional<String>, String> function) {
+        return new String(translating(() -> new Update(nodes, key, Operation.TEXT)
+                .run(current -> Request.utf8(function.apply(current.map(Entry::text))))), StandardCharsets.UTF_8);
+    }
+
+    /** Like {@link #update}, for a binary value. */
+    public byte[] updateBytes(String key, Function<Optional<byte[]>, byte[]> function) {
+        return translating(() -> new Update(nodes, key, Operation.BINARY)
+                .run(current -> function.apply(current.map(Entry::bytes))));
+    }
+
+    /** The keys with a prefix, in byte order. The stream reads pages as it is consumed, and need not be closed. */
+    public Stream<String> keys(String prefix) {
+        return Listing.ofKeys(nodes, prefix).map(fields -> fields.text("key"));
+    }
+
+    /** Like {@link #keys}, with the values. A listing is no snapshot: use {@link #get} for the current value. */
+    public Stream<Entry> list(String prefix) {
+        return Listing.withValues(nodes, prefix)
+                .flatMap(fields -> translating(() -> Entry.of(nodes, fields.text("key"), fields)).stream());
+    }
+
+    /**
+     * Runs any number of operations in few requests, and returns their results in the same order. A batch is not
+     * atomic: each operation succeeds or fails on its own, so check every result. Operations on the same key take
+     * effect in their order. A put has at most 1 MiB.
+     */
+    public List<Operation.Result> batch(List<Operation> operations) {
+        return Batch.run(nodes, List.copyOf(operations));
+    }
+
+    /**
+     * Acquires a lock, and waits as long as another client holds it.
+     *
+     * @param ttl how long the lock outlives a client that has crashed; at least one second
+     */
+    public Lock lock(String key, Duration ttl) {
+        return acquire(key, ttl, Deadline.never()).orElseThrow();
+    }
+
+    /** Like {@link #lock}, but empty if another client still holds the lock after the wait, which may be zero. */
+    public Optional<Lock> tryLock(String key, Duration ttl, Duration wait) {
+        return acquire(key, ttl, Deadline.after(wait));
+    }
+
+    /** Copies all keys with a prefix into memory, returns when they have arrived, and then keeps them up to date. */
+    public Mirror mirror(String prefix) {
+        return translating(() -> Mirror.open(nodes, Objects.requireNonNull(prefix, "prefix")));
+    }
+
+    /** Ends all requests and mirrors. A lock that is still open is no longer renewed, so it is lost. */
+    @Override
+    public void close() {
+        exchanges.close();
+    }
+
+    private Optional<Lock> acquire(String key, Duration ttl, Deadline deadline) {
+        return translating(() -> Lease.acquire(nodes, key, ttl, deadline, () -> {})).map(Lock::new);
+    }
+
+    private static Supplier<Request.Body> constant(byte[] value) {
+        return () -> Request.Body.of(value);
+    }
+
+    private String put(String key, String type, WriteOption[] options, Supplier<Request.Body> bodies) {
+        Request request = write("PUT", key, new Json().put("contentType", type).putAll(WriteOption.fields(options)));
+        return nodes.resume(() -> request.body(bodies.get()).slowIfLarge(),
+                response -> String.valueOf(response.confirmedBy("Kadmos-Version").header("Kadmos-Version")));
+    }
+
+    private static Request write(String method, String key, Json options) {
+        Function<String, @Nullable String> option = name -> options.has(name) ? options.text(name) : null;
+        return Request.ofKey(method, key).idempotent().parameter("ttl", option.apply("ttl"))
+                .header("If-Match", option.apply("ifMatch")).header("If-None-Match", option.apply("ifNoneMatch"))
+                .header("Content-Type", option.apply("contentType"));
+    }
+
+    /** The options of a client. */
+    public static final class Builder {
+
+        private static final Duration DEFAULT_RETRY_TIME = Duration.ofSeconds(30);
+
+        private final List<String> urls;
+        private Supplier<Optional<String>> token = Optional::empty;
+        private @Nullable SSLContext tls;
+        private Duration retryFor = DEFAULT_RETRY_TIME;
+
+        private Builder(List<String> urls) {
+            this.urls = urls;
+        }
+
+        /** Authenticates with a token. The supplier is called for each request, so the token can be replaced. */
+        public Builder token(Supplier<String> supplier) {
+            Objects.requireNonNull(supplier, "supplier");
+            token = () -> Optional.of(checkedToken(supplier));
+            return this;
+        }
+
+        /** Sets the certificates to trust, and a client certificate. The default is the JVM's default context. */
+        public Builder sslContext(SSLContext context) {
+            tls = Objects.requireNonNull(context, "context");
+            return this;
+        }
+
+        /**
+         * Sets how long a request is repeated after its first temporary failure. The default is 30 seconds. With zero,
+         * each node is still tried once.
+         *
+         * @throws IllegalArgumentException unless the time is between zero and nine minutes
+         */
+        public Builder retryFor(Duration time) {
+            if (time.isNegative() || time.compareTo(Nodes.RETRY_WINDOW) > 0) {
+                throw new IllegalArgumentException("retryFor must be between zero and nine minutes, not " + time);
+            }
+            retryFor = time;
+            return this;
+        }
+
+        /** Creates the client, without sending a request. */
+        public KadmosClient build() {
+            return build(InstantSource.system());
+        }
+
+        KadmosClient build(InstantSource clock) {
+            Exchanges exchanges = new Exchanges(tls == null ? defaultTls() : tls, token, NAMES);
+            return new KadmosClient(exchanges,
+                    new Nodes(urls, exchanges, retryFor, warning -> LOG.log(Logger.Level.DEBUG, warning))
+                            .retryingRefusals().withClock(clock));
+        }
+
+        /** A failure here must not hide that an earlier attempt may have been applied, nor show the token. */
+        private static String checkedToken(Supplier<String> supplier) {
+            String token;
+            try {
+                token = Objects.requireNonNullElse(supplier.get(), "").strip();
+            } catch (RuntimeException e) {
+                throw new ClientFailure("cannot get the token: " + e, e);
+            }
+            if (!token.matches("[!-~]+")) {
+                throw ClientFailure.invalid("the token must be one line of visible ASCII characters");
+            }
+            return token;
+        }
+
+        private static SSLContext defaultTls() {
+            try {
+                return SSLContext.getDefault();
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("this Java runtime has no default TLS context", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.kadmos.client;
+
+import java.lang.System.Logger.Level;
+import java.util.Objects;
+
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Lease;
+
+/**
+ * A lock that this process has acquired. The client renews it in the background until it is closed. It is not
+ * reentrant, and belongs to no thread. Thread-safe.
+ *
+ * <p>
+ * The lock counts as lost if no renewal is confirmed for two thirds of its TTL, which leaves a third to stop the work.
+ * A process can be paused for longer than that, so pass the {@link #fence} to the resource that the lock protects.
+ */
+public final class Lock implements AutoCloseable {
+
+    private final Lease lease;
+
+    Lock(Lease lease) {
+        this.lease = lease;
+    }
+
+    /** The fencing token, which is greater than that of every earlier holder. */
+    public long fence() {
+        return lease.fence();
+    }
+
+    /** Whether the lock is neither lost nor closed. Once this is false, it stays false. */
+    public boolean isHeld() {
+        return lease.isHeld();
+    }
+
+    /** Runs an action on the renewing thread if the lock is lost before it is closed, or at once if it is lost. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the stage logs its own failure
+    public void onLoss(Runnable action) {
+        Objects.requireNonNull(action, "action");
+        lease.loss().thenRun(() -> {
+            try {
+                action.run();
+            } catch (RuntimeException e) {
+                KadmosClient.LOG.log(Level.WARNING, "The action for a lost lock has failed", e);
+            }
+        });
+    }
+
+    /**
+     * Releases the lock. Further calls do nothing.
+     *
+     * @throws KadmosException of the type {@code /problems/lock-lost} if the lock was lost. Any other type means that
+     *         the release was not confirmed, so that the lock may remain until it expires.
+     */
+    @Override
+    public void close() {
+        try {
+            lease.release();
+        } catch (ClientFailure failure) {
+            throw new KadmosException(failure);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.kadmos.client;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
+
+import io.kadmos.client.internal.ChangeStream;
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
+import io.kadmos.format.Json;
+
+/**
+ * A copy in memory of all keys with a prefix, which a background thread keeps up to date until the mirror is closed.
+ * Reads send no request. The copy lags behind the cluster, and may show a change of one key before an earlier change of
+ * another. While no node is reachable, it keeps its contents. Thread-safe.
+ */
+public final class Mirror implements AutoCloseable {
+
+    private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
+
+    private final Nodes nodes;
+    private final String prefix;
+    private final Thread follower = new Thread(this::follow, "kadmos-mirror");
+    private final CompletableFuture<Boolean> firstSync = new CompletableFuture<>();
+    private volatile Map<String, Entry> visible = Map.of();
+    private volatile boolean isSynced;
+    private volatile boolean isClosed;
+
+    private Mirror(Nodes nodes, String prefix) {
+        this.nodes = nodes;
+        this.prefix = prefix;
+    }
+
+    /** Returns when all current keys have arrived. */
+    static Mirror open(Nodes nodes, String prefix) {
+        Mirror mirror = new Mirror(nodes, prefix);
+        mirror.follower.setDaemon(true);
+        mirror.follower.start();
+        try {
+            mirror.firstSync.get();
+            return mirror;
+        } catch (InterruptedException e) {
+            mirror.close();
+            throw ClientFailure.interrupted();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+        }
+    }
+
+    /** The entry of a key, whose name includes the prefix. */
+    public Optional<Entry> get(String key) {
+        return Optional.ofNullable(visible.get(key));
+    }
+
+    /** An unmodifiable copy of all entries, sorted by key. */
+    public Map<String, Entry> entries() {
+        return Collections.unmodifiableMap(new TreeMap<>(visible));
+    }
+
+    /** Whether the mirror is receiving changes. If not, it is reconnecting or closed, and may be out of date. */
+    public boolean isSynced() {
+        return isSynced && !isClosed;
+    }
+
+    /** Stops the updates. The contents remain readable. */
+    @Override
+    public void close() {
+        isClosed = true;
+        follower.interrupt();
+    }
+
+    /** After the first sync, no failure is final: a token may be replaced, and a node may be upgraded. */
+    private void follow() {
+        ChangeStream stream = new ChangeStream(nodes, () -> new Request("GET", "/kv/").prefix(prefix)
+                .parameter("follow", "").parameter("initial", "").parameter("values", "true"), new Changes());
+        String lastWarning = "";
+        try {
+            while (!isClosed && !firstSync.isCompletedExceptionally()) {
+                lastWarning = followUntilFailure(stream, lastWarning);
+            }
+        } finally {
+            firstSync.completeExceptionally(new ClientFailure("the thread of the mirror has ended"));
+        }
+    }
+
+    private String followUntilFailure(ChangeStream stream, String lastWarning) {
+        try {
+            stream.follow();
+            return "";
+        } catch (RuntimeException e) {
+            String warning = "The mirror of \"" + prefix + "\" is out of date: " + ClientFailure.describe(e);
+            if (firstSync.completeExceptionally(e) || isClosed || nodes.isClosed()) {
+                isClosed = true;
+            } else {
+                KadmosClient.LOG.log(warning.equals(lastWarning) ? Level.DEBUG : Level.WARNING, warning);
+                LockSupport.parkNanos(RESTART_PAUSE.toNanos());
+            }
+            return warning;
+        }
+    }
+
+    /** After a reset, the keys are collected in a new map, and readers see the previous map until it is complete. */
+    private final class Changes implements ChangeStream.Listener {
+
+        private Map<String, Entry> entries = new ConcurrentHashMap<>();
+        private boolean hasBegun;
+        private boolean isComplete;
+
+        @Override
+        public void check(Response response) throws IOException {
+            // Version 0.4.0 ignores the parameter "initial", and rejects the event IDs of such a stream.
+            boolean isStream = String.valueOf(response.header("Content-Type")).startsWith("text/event-stream");
+            if (isStream ? response.header("Kadmos-Initial") == null : hasBegun && response.status() == 400) {
+                throw new Response.TooOld("a mirror");
+            }
+        }
+
+        @Override
+        public void opened(Response response) {
+            hasBegun = true;
+            isSynced = isComplete;
+        }
+
+        @Override
+        public void received(String event, Json data) {
+            String key = data.text("key");
+            switch (event) {
+                case "put" -> Entry.of(nodes, key, data).ifPresentOrElse(entry -> entries.put(key, entry),
+                        () -> entries.remove(key));
+                case "delete", "expire" -> entries.remove(key);
+                case "reset" -> {
+                    entries = new ConcurrentHashMap<>();
+                    isComplete = false;
+                    isSynced = false;
+                }
+                case "synced" -> {
+                    visible = entries;
+                    isComplete = true;
+                    isSynced = true;
+                    firstSync.complete(true);
+                }
+                default -> { // of a later version
+                }
+            }
+        }
+
+        @Override
+        public void disconnected() {
+            isSynced = false;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.kadmos.client;
+
+import java.util.Base64;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.client.internal.Request;
+import io.kadmos.format.Json;
+
+/** A read or write of one key in a {@linkplain KadmosClient#batch batch}. Immutable. */
+public final class Operation {
+
+    static final String TEXT = "text/plain;charset=utf-8";
+    static final String BINARY = "application/octet-stream";
+
+    private final String verb;
+    private final String key;
+    private final Json fields;
+
+    private Operation(String verb, String key, Json fields) {
+        this.verb = verb;
+        this.key = KadmosException.translating(() -> Request.requireUnicode(key));
+        this.fields = fields;
+    }
+
+    public static Operation get(String key) {
+        return new Operation("get", key, new Json());
+    }
+
+    public static Operation put(String key, String value, WriteOption... options) {
+        return put(key, utf8(value), TEXT, options);
+    }
+
+    public static Operation put(String key, byte[] value, WriteOption... options) {
+        return put(key, value, BINARY, options);
+    }
+
+    public static Operation delete(String key, WriteOption... options) {
+        return new Operation("delete", key, WriteOption.fields(options));
+    }
+
+    private static Operation put(String key, byte[] value, String type, WriteOption[] options) {
+        return new Operation("put", key, new Json().put("contentType", type).putAll(WriteOption.fields(options))
+                .put("value", Base64.getEncoder().encodeToString(value)));
+    }
+
+    private static byte[] utf8(String text) {
+        return KadmosException.translating(() -> Request.utf8(text));
+    }
+
+    String key() {
+        return key;
+    }
+
+    boolean isWrite() {
+        return !verb.equals("get");
+    }
+
+    /** A new copy of the operation's line in a batch. */
+    Json line() {
+        return new Json().put(verb, key).putAll(fields);
+    }
+
+    /** The result of one operation. Its methods throw the operation's failure, so that it cannot be overlooked. */
+    public static final class Result {
+
+        private final @Nullable Entry entry;
+        private final @Nullable String etag;
+        private final @Nullable KadmosException failure;
+
+        Result(@Nullable Entry entry, @Nullable String etag, @Nullable KadmosException failure) {
+            this.entry = entry;
+            this.etag = etag;
+            this.failure = failure;
+        }
+
+        /** Why the operation has failed; empty if it has succeeded. An absent key is no failure of a get. */
+        public Optional<KadmosException> failure() {
+            return Optional.ofNullable(failure);
+        }
+
+        /**
+         * What a get has found; empty for an absent key and for a write.
+         *
+         * @throws KadmosException if the operation has failed
+         */
+        public Optional<Entry> entry() {
+            return unlessFailed(entry);
+        }
+
+        /**
+         * The version that was read or written; empty for an absent or deleted key.
+         *
+         * @throws KadmosException if the operation has failed
+         */
+        public Optional<String> etag() {
+            return unlessFailed(etag);
+        }
+
+        private <T> Optional<T> unlessFailed(@Nullable T value) {
+            if (failure != null) {
+                throw failure;
+            }
+            return Optional.ofNullable(value);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.kadmos.client.internal;
+
+import java.io.IOException;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The time limits of one attempt: the time without progress, and a deadline. Thread-safe. */
+final class Attempt {
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+    /** The slowest rate at which a cluster is expected to store a body that a proxy has buffered. */
+    private static final long STORED_BYTES_PER_SECOND = 1 << 20;
+    /** With the idle limit of a transfer, this ends with {@link Nodes#RETRY_WINDOW}. */
+    private static final long MAX_STORING_SECONDS = 480;
+
+    private final Deadline deadline;
+    private final InstantSource clock;
+    private volatile Duration idleLimit;
+    private volatile long sinceNanos = System.nanoTime();
+    private volatile long extraSeconds;
+    private volatile @Nullable Deadline retryWindow;
+
+    Attempt(Duration idleLimit, Deadline deadline, InstantSource clock) {
+        this.idleLimit = idleLimit;
+        this.deadline = deadline;
+        this.clock = clock;
+    }
+
+    void allowPauses() {
+        idleLimit = Request.TRANSFER_IDLE_LIMIT;
+    }
+
+    void progressed() {
+        sinceNanos = System.nanoTime();
+        extraSeconds = 0;
+    }
+
+    /** The whole request is on its way, so it can be applied. Behind a buffering proxy, the node's work begins now. */
+    void sent(long bytes) {
+        sinceNanos = System.nanoTime();
+        extraSeconds = Math.min(bytes / STORED_BYTES_PER_SECOND, MAX_STORING_SECONDS);
+        if (retryWindow == null) {
+            retryWindow = Deadline.after(Nodes.RETRY_WINDOW, clock);
+        }
+    }
+
+    /** Until when nodes recognize a retry of this attempt; null if the request was not sent completely. */
+    @Nullable Deadline retryWindow() {
+        return retryWindow;
+    }
+
+    /** How long to wait before the next call. @throws IOException if a time limit has passed */
+    long nextWaitNanos(BooleanSupplier isClosed) throws IOException {
+        if (isClosed.getAsBoolean()) {
+            throw new ClientFailure("the client is closed");
+        }
+        if (deadline.hasPassed()) {
+            throw new HttpTimeoutException("no response in time");
+        }
+        Duration limit = idleLimit.plusSeconds(extraSeconds);
+        if (System.nanoTime() - sinceNanos > limit.toNanos()) {
+            throw new HttpTimeoutException("no response for " + limit.toSeconds() + " seconds");
+        }
+        return deadline.remainingUpTo(CHECK_INTERVAL).toNanos();
+    }
+}

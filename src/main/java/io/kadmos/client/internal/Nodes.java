@@ -1,0 +1,328 @@
+package io.kadmos.client.internal;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.format.Json;
+
+/**
+ * Sends requests to the cluster. After a temporary failure, it repeats the request on the next node, until the retry
+ * time has passed and every node has been tried. If every connection has been refused, one attempt per node
+ * suffices by default, since the URL is most likely wrong. A timeout is no such evidence, because the first TLS
+ * handshake of a JVM can be slow. Every request that is sent through this class must be safe to repeat. Thread-safe.
+ */
+public final class Nodes {
+
+    /** Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive. */
+    public static final Duration RETRY_WINDOW = Duration.ofMinutes(9);
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+    private static final int PAUSE_DOUBLINGS = 2;
+
+    private final List<String> urls;
+    private final Exchanges exchanges;
+    private final Duration retryFor;
+    private final Consumer<String> warnings;
+    private final Set<String> roots = ConcurrentHashMap.newKeySet();
+    private volatile InstantSource clock = InstantSource.system();
+    /** The index of the node at which the next call begins. */
+    private volatile int preferred;
+    private volatile boolean mayBeReachable;
+    private volatile boolean retriesRefusals;
+
+    /** Consumes a response. An {@link IOException} causes a retry, and a {@link ClientFailure} ends the call. */
+    @FunctionalInterface
+    public interface Handler<T> {
+
+        T handle(Response response) throws IOException;
+    }
+
+    /** A client of the nodes at these {@link #checked} URLs, which reports each new reason for a retry. */
+    public Nodes(List<String> urls, Exchanges exchanges, Duration retryFor, Consumer<String> warnings) {
+        this.urls = urls;
+        this.exchanges = exchanges;
+        this.retryFor = retryFor;
+        this.warnings = warnings;
+    }
+
+    /** Returns the URL without a final slash. It may have a path, under which a proxy serves the API. */
+    public static String checked(String url, OptionNames names) {
+        if (url.contains("@")) {
+            throw ClientFailure.invalid("a URL must not contain credentials; use " + names.token());
+        }
+        try {
+            URI uri = new URI(url);
+            if (url.matches("(?i)https?://[^?#]+") && uri.getHost() != null && uri.getPort() <= 0xffff) {
+                return url.replaceFirst("/+$", "");
+            }
+        } catch (URISyntaxException e) { // reported below
+        }
+        throw ClientFailure
+                .invalid("a URL must have the form http://host:8080 or https://host:8080, not \"" + url + "\"");
+    }
+
+    /** Also retries if no node has accepted a connection yet. A new pod may have no network for several seconds. */
+    public Nodes retryingRefusals() {
+        retriesRefusals = true;
+        return this;
+    }
+
+    /** Replaces the wall clock. */
+    public Nodes withClock(InstantSource replacement) {
+        clock = replacement;
+        return this;
+    }
+
+    public Deadline deadlineAfter(Duration duration) {
+        return Deadline.after(duration, clock);
+    }
+
+    public boolean isClosed() {
+        return exchanges.isClosed();
+    }
+
+    /** One client per node, each without failover. Among several, a node that is down does not delay the others. */
+    public List<Nodes> each() {
+        return urls.size() == 1
+                ? List.of(this)
+                : urls.stream().map(url -> new Nodes(List.of(url), exchanges, retryFor, warnings)).toList();
+    }
+
+    /** Sends a request to every node without a retry, and passes on the URL and the reason of each failure. */
+    public void sendOnceToEach(Request request, Handler<?> handler, BiConsumer<String, String> failed) {
+        for (String url : urls) {
+            try (Response response = exchanges.send(url, request,
+                    new Attempt(request.idleLimit(), request.deadline(), clock))) {
+                handler.handle(response);
+            } catch (IOException e) {
+                failed.accept(url, describe(e));
+            } catch (ClientFailure e) {
+                failed.accept(url, ClientFailure.describe(e));
+            }
+        }
+    }
+
+    /** Reads a description of the cluster or its nodes. */
+    public Json get(String path) {
+        return send(new Request("GET", path), response -> response.jsonWith("slots", "nodes"));
+    }
+
+    public <T> T send(Request request, Handler<T> handler) {
+        return resume(() -> request, handler);
+    }
+
+    /** Builds a new request for each attempt, so that it can continue where the previous attempt ended. */
+    public <T> T resume(Supplier<Request> requests, Handler<T> handler) {
+        return new Call().run(requests, handler);
+    }
+
+    /** Sleeps. @throws ClientFailure if the thread is interrupted */
+    public static void pause(Duration duration) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+        } catch (InterruptedException e) {
+            throw ClientFailure.interrupted();
+        }
+    }
+
+    /**
+     * Rejects a URL that leads into {@code /kv}, where every path is a key. The URL alone does not show this, because a
+     * proxy may serve the API under any path. A node marks every response under {@code /kv}, even without a token.
+     */
+    private void requireRoot(String url, Deadline deadline) throws IOException {
+        if (URI.create(url).getRawPath().isEmpty() || roots.contains(url)) {
+            return;
+        }
+        Request probe = new Request("HEAD", "/openapi.json");
+        try (Response response = exchanges.send(url, probe, new Attempt(probe.idleLimit(), deadline, clock))) {
+            if (String.valueOf(response.header("Content-Security-Policy")).startsWith("sandbox; default-src 'none'")) {
+                throw ClientFailure
+                        .invalid(url + " leads into /kv, but a URL must end before /kv; a prefix is part of KEY");
+            }
+            if (response.status() < 500 && response.status() != 429) {
+                roots.add(url);
+            }
+        }
+    }
+
+    private static boolean isNotApplied(IOException failure) {
+        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException
+                || failure instanceof SSLHandshakeException
+                || (failure instanceof Response.Unavailable unavailable && unavailable.isNotApplied());
+    }
+
+    private String describe(IOException failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        if (root instanceof UnresolvedAddressException) {
+            return "unknown host";
+        }
+        if (failure instanceof SSLException) {
+            return ClientFailure.describe(root).contains("plaintext connection")
+                    ? "the port does not use TLS, so the URL must begin with http://"
+                    : "TLS failed (see " + exchanges.names().tls() + "): " + ClientFailure.describe(root);
+        }
+        return failure instanceof ConnectException
+                ? "cannot connect (is a node running there?)"
+                : ClientFailure.describe(failure);
+    }
+
+    /** The attempts of one request. */
+    private final class Call {
+
+        /** The latest failure of each node since the latest progress. */
+        private final Map<String, String> failures = new LinkedHashMap<>();
+        private final Set<String> tooOld = new HashSet<>();
+        private long firstFailureNanos;
+        private int current = preferred;
+        private int failedAttempts;
+        private Duration retryAfter = Duration.ZERO;
+        /** Whether an attempt that has ended may have been applied. */
+        private boolean mayBeApplied;
+        /** Until when nodes recognize a retry of the first attempt that may have been applied. */
+        private @Nullable Deadline window;
+
+        <T> T run(Supplier<Request> requests, Handler<T> handler) {
+            while (true) {
+                Request request = next(requests);
+                try {
+                    return attempt(request, handler);
+                } catch (ClientFailure failure) {
+                    throw withOutcome(failure, request);
+                } catch (IOException e) {
+                    prepareRetry(request, e);
+                }
+            }
+        }
+
+        private Request next(Supplier<Request> requests) {
+            try {
+                return requests.get();
+            } catch (ClientFailure failure) {
+                throw mayBeApplied ? failure.withUnknownOutcome() : failure;
+            }
+        }
+
+        private <T> T attempt(Request request, Handler<T> handler) throws IOException {
+            if (isClosed() || Thread.currentThread().isInterrupted()) {
+                throw new ClientFailure(isClosed() ? "the client is closed" : "interrupted");
+            }
+            requireRoot(urls.get(current), deadline(request));
+            Attempt attempt = new Attempt(request.idleLimit(), deadline(request), clock);
+            try (Response response = exchanges.send(urls.get(current), request, attempt)) {
+                mayBeReachable = true;
+                return handle(response, handler);
+            } catch (IOException e) {
+                if (request.isWrite() && !isNotApplied(e)) {
+                    mayBeApplied = true;
+                    window = window == null && request.isIdempotent() ? attempt.retryWindow() : window;
+                }
+                throw e;
+            } catch (ClientFailure failure) {
+                boolean mayHaveArrived = request.isWrite() && attempt.retryWindow() != null;
+                throw mayHaveArrived && !Response.isRejection(failure.status())
+                        ? failure.withUnknownOutcomeAndSameMessage()
+                        : failure;
+            }
+        }
+
+        private <T> T handle(Response response, Handler<T> handler) throws IOException {
+            try {
+                return handler.handle(response);
+            } finally {
+                if (response.hasProgressed()) {
+                    failures.clear();
+                }
+            }
+        }
+
+        /**
+         * A rejection says nothing about earlier attempts, with one exception. A node that would recognize the retry
+         * returns 412 only if no attempt has been applied so far. With {@code If-Match}, none can be applied later
+         * either, because a version never returns. A key can become absent again, though.
+         */
+        private ClientFailure withOutcome(ClientFailure failure, Request request) {
+            if (!mayBeApplied) {
+                return failure;
+            }
+            if (failure.status() == 412 && !deadline(request).hasPassed()) {
+                return request.requiresVersion() ? failure : failure.withUnknownOutcomeAndSameMessage();
+            }
+            return request.isIdempotent() ? failure.withUnknownOutcome() : failure.withUnknownOutcomeAndSameMessage();
+        }
+
+        private Deadline deadline(Request request) {
+            return window == null ? request.deadline() : request.deadline().orEarlier(window);
+        }
+
+        /** Selects the next node, and pauses after each round. @throws ClientFailure if no retry is left */
+        private void prepareRetry(Request request, IOException failure) {
+            boolean mayRetry = mayRetryAfter(failure, deadline(request));
+            current = (current + 1) % urls.size();
+            preferred = current;
+            if (mayRetry && ++failedAttempts % urls.size() == 0) {
+                Duration pause = FIRST_PAUSE
+                        .multipliedBy(1L << Math.min(failedAttempts / urls.size() - 1, PAUSE_DOUBLINGS));
+                try {
+                    pause(deadline(request).remainingUpTo(pause.compareTo(retryAfter) < 0 ? retryAfter : pause));
+                } catch (ClientFailure interrupted) {
+                    throw withOutcome(interrupted, request);
+                }
+                retryAfter = Duration.ZERO;
+            }
+            if (!mayRetry || deadline(request).hasPassed()) {
+                ClientFailure last = new ClientFailure(0, tooOld.containsAll(urls) ? ClientFailure.NODE_TOO_OLD : "",
+                        failures.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
+                                .collect(Collectors.joining("; ")));
+                last.initCause(failure);
+                throw mayBeApplied ? last.withUnknownOutcome() : last;
+            }
+        }
+
+        private boolean mayRetryAfter(IOException failure, Deadline deadline) {
+            if (failures.isEmpty()) {
+                firstFailureNanos = System.nanoTime();
+            }
+            if (failure instanceof ConnectException ? retriesRefusals : !(failure instanceof SSLException)) {
+                mayBeReachable = true;
+            }
+            String url = urls.get(current);
+            if (failure instanceof Response.TooOld) {
+                tooOld.add(url);
+            } else if (failure instanceof Response.Unavailable unavailable) {
+                retryAfter = unavailable.retryAfter().compareTo(retryFor) < 0 ? unavailable.retryAfter() : retryFor;
+            }
+            String reason = describe(failure);
+            String previous = failures.put(url, reason);
+            boolean mayRetry = !deadline.hasPassed() && !tooOld.containsAll(urls)
+                    && (!failures.keySet().containsAll(urls)
+                            || (mayBeReachable && System.nanoTime() - firstFailureNanos < retryFor.toNanos()));
+            if (mayRetry && !reason.equals(previous)) {
+                warnings.accept(url + ": " + reason + "; retrying");
+            }
+            return mayRetry;
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.kadmos.client.internal;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.format.DotSegments;
+
+/** A request that can be sent to any node, any number of times. */
+public final class Request {
+
+    /** Longer than a node waits before it responds with an error of its own, even during a transfer. */
+    static final Duration TRANSFER_IDLE_LIMIT = Duration.ofSeconds(60);
+
+    private static final Duration IDLE_LIMIT = Duration.ofSeconds(10);
+    private static final int UNQUEUED_BYTES = 16 << 10;
+
+    private final String method;
+    private final StringBuilder target;
+    private final Map<String, String> headers = new LinkedHashMap<>();
+    private @Nullable Body body;
+    private Duration idleLimit = IDLE_LIMIT;
+    private Deadline deadline = Deadline.never();
+    private boolean isIdempotent;
+
+    /**
+     * A request body.
+     *
+     * @param length negative if it is unknown
+     */
+    public record Body(Supplier<InputStream> open, long length) {
+
+        public static Body of(byte[] bytes) {
+            return new Body(() -> new ByteArrayInputStream(bytes), bytes.length);
+        }
+    }
+
+    public Request(String method, String path) {
+        this.method = method;
+        this.target = new StringBuilder(path);
+    }
+
+    /** A request for one key. */
+    public static Request ofKey(String method, String key) {
+        if (key.isEmpty()) {
+            throw ClientFailure.invalid("the key must not be empty");
+        }
+        if (DotSegments.occurIn(key)) {
+            throw new ClientFailure("a key must not contain a segment \".\" or \"..\"");
+        }
+        return new Request(method, "/kv/" + encode(key).replace("%2F", "/"));
+    }
+
+    /** A duration as a parameter, in whole milliseconds. */
+    public static String text(Duration duration) {
+        return duration.toMillis() + "ms";
+    }
+
+    public static byte[] utf8(String text) {
+        return requireUnicode(text).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns a text. @throws ClientFailure if half of a character would become a question mark in UTF-8 */
+    public static String requireUnicode(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw ClientFailure.invalid("keys and text values must be valid Unicode");
+        }
+        return text;
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(requireUnicode(text), StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** Adds a query parameter, unless the value is null. An empty value adds only the name. */
+    public Request parameter(String name, @Nullable String value) {
+        if (value != null) {
+            target.append(target.indexOf("?") < 0 ? '?' : '&').append(name)
+                    .append(value.isEmpty() ? "" : "=" + encode(value));
+        }
+        return this;
+    }
+
+    /** Adds the parameter {@code prefix}, unless it is empty. */
+    public Request prefix(String prefix) {
+        return parameter("prefix", prefix.isEmpty() ? null : prefix);
+    }
+
+    /** Sets a header, unless the value is null. */
+    public Request header(String name, @Nullable String value) {
+        if (value != null) {
+            if (!value.matches("[ -~]*")) {
+                throw ClientFailure.invalid(name + " must consist of visible ASCII characters, not \"" + value + "\"");
+            }
+            headers.put(name, value);
+        }
+        return this;
+    }
+
+    /** Makes the cluster apply this write once, however often it is sent. */
+    public Request idempotent() {
+        return header("Idempotency-Key", UUID.randomUUID().toString()).withIdempotencyKeys();
+    }
+
+    /** Declares that the request carries its own idempotency keys, which limits the time for its retries. */
+    public Request withIdempotencyKeys() {
+        isIdempotent = true;
+        return this;
+    }
+
+    /** Sets the body. */
+    public Request body(Body content) {
+        body = content;
+        return this;
+    }
+
+    /** Allows for the pauses of a long transfer or operation. */
+    public Request slow() {
+        idleLimit = TRANSFER_IDLE_LIMIT;
+        return this;
+    }
+
+    /** Like {@link #slow}, if the body is so large that it may wait in a node's queues. */
+    public Request slowIfLarge() {
+        return body != null && (body.length() < 0 || body.length() > UNQUEUED_BYTES) ? slow() : this;
+    }
+
+    /** Shortens the time after which a silent node counts as failed. */
+    Request idleAtMost(Duration limit) {
+        idleLimit = limit.compareTo(idleLimit) < 0 ? limit : idleLimit;
+        return this;
+    }
+
+    /** Ends all attempts at a deadline. */
+    public Request until(Deadline end) {
+        deadline = end;
+        return this;
+    }
+
+    Deadline deadline() {
+        return deadline;
+    }
+
+    boolean isWrite() {
+        return !method.equals("GET");
+    }
+
+    boolean isIdempotent() {
+        return isIdempotent;
+    }
+
+    /** Whether the request applies only to particular versions of its key. */
+    boolean requiresVersion() {
+        return namesVersion(headers.getOrDefault("If-Match", ""));
+    }
+
+    /** Whether the value of {@code If-Match} holds only for particular versions. */
+    public static boolean namesVersion(String ifMatch) {
+        return !ifMatch.isBlank() && !ifMatch.strip().equals("*");
+    }
+
+    String method() {
+        return method;
+    }
+
+    public String target() {
+        return target.toString();
+    }
+
+    Map<String, String> headers() {
+        return headers;
+    }
+
+    @Nullable Body body() {
+        return body;
+    }
+
+    /** How long the node may neither accept nor send a byte. */
+    public Duration idleLimit() {
+        return idleLimit;
+    }
+}
