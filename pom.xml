@@ -27,6 +27,10 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <start-class>io.kadmos.Kadmos</start-class>
         <build.folder>${project.basedir}/target</build.folder>
+        <!-- Not beside the node's jar, which scripts find as target/kadmos-*.jar. -->
+        <client.folder>${project.build.directory}/client</client.folder>
+        <client.name>kadmos-client-${project.version}</client.name>
+        <spring-boot.run.arguments/>
 
         <!-- The Netty version that this Vert.x version was built against. -->
         <netty.version>4.2.22.Final</netty.version>
@@ -313,6 +317,35 @@
                         <arg>-J-XX:+UseTransparentHugePages</arg>
                     </compilerArgs>
                 </configuration>
+                <executions>
+                    <!--
+                      Compiles the Java client a second time, for Java 17. The goal "compile" would make this directory
+                      the project's artifact.
+                    -->
+                    <execution>
+                        <id>client</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>testCompile</goal>
+                        </goals>
+                        <configuration>
+                            <skip>false</skip>
+                            <testRelease>17</testRelease>
+                            <compileSourceRoots>${project.basedir}/src/main/java</compileSourceRoots>
+                            <testIncludes>
+                                <include>io/kadmos/client/**</include>
+                                <include>io/kadmos/format/DotSegments.java</include>
+                                <include>io/kadmos/format/Json.java</include>
+                            </testIncludes>
+                            <outputDirectory>${client.folder}/classes</outputDirectory>
+                            <proc>none</proc>
+                            <compilerArgs combine.self="override">
+                                <arg>-implicit:none</arg>
+                                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                            </compilerArgs>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
 
             <!-- The CycloneDX SBOM of the jar and the image, for scanners: META-INF/sbom/application.cdx.json. -->
@@ -606,6 +639,84 @@
                             <overrideGroupName>root</overrideGroupName>
                         </configuration>
                     </execution>
+                    <execution>
+                        <id>client</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>single</goal>
+                        </goals>
+                        <configuration>
+                            <descriptors>src/dist/client/classes.xml</descriptors>
+                            <outputDirectory>${client.folder}</outputDirectory>
+                            <finalName>${client.name}</finalName>
+                            <appendAssemblyId>false</appendAssemblyId>
+                            <attach>false</attach>
+                            <archive>
+                                <manifestEntries>
+                                    <Automatic-Module-Name>io.kadmos.client</Automatic-Module-Name>
+                                    <Implementation-Version>${project.version}</Implementation-Version>
+                                </manifestEntries>
+                            </archive>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>client-sources</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>single</goal>
+                        </goals>
+                        <configuration>
+                            <descriptors>src/dist/client/sources.xml</descriptors>
+                            <outputDirectory>${client.folder}</outputDirectory>
+                            <finalName>${client.name}</finalName>
+                            <attach>false</attach>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>client</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>copy-resources</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${client.folder}</outputDirectory>
+                            <resources>
+                                <resource>
+                                    <directory>src/dist/client</directory>
+                                    <includes>
+                                        <include>pom.xml</include>
+                                    </includes>
+                                    <filtering>true</filtering>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-install-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>client</id>
+                        <phase>install</phase>
+                        <goals>
+                            <goal>install-file</goal>
+                        </goals>
+                        <configuration>
+                            <file>${client.folder}/${client.name}.jar</file>
+                            <sources>${client.folder}/${client.name}-sources.jar</sources>
+                            <pomFile>${client.folder}/pom.xml</pomFile>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
 
@@ -630,9 +741,7 @@
                     <execution>
                         <id>default-cli</id>
                         <configuration>
-                            <arguments>
-                                <argument>--local-cluster</argument>
-                            </arguments>
+                            <commandlineArguments>--local-cluster ${spring-boot.run.arguments}</commandlineArguments>
                         </configuration>
                     </execution>
                 </executions>
