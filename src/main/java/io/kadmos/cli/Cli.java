@@ -54,6 +54,7 @@ public final class Cli {
         commands.put("delete", DeleteCommand::new);
         commands.put("list", ListCommand::new);
         commands.put("watch", WatchCommand::new);
+        commands.put("lock", LockCommand::new);
         commands.put("history", HistoryCommand::new);
         commands.put("revert", RevertCommand::new);
         commands.put("usage", UsageCommand::new);
@@ -134,6 +135,9 @@ public final class Cli {
     private static void requireNoLostWrite(CommandLine selected) {
         if (selected.getCommand() instanceof PutCommand && selected.getParseResult().hasMatchedPositional(0)) {
             throw Failure.usage("nothing was stored. " + DASH_HINT);
+        }
+        if (selected.getCommand() instanceof LockCommand && selected.getParseResult().hasMatchedPositional(0)) {
+            throw Failure.usage("nothing was run. COMMAND must follow the argument --");
         }
     }
 

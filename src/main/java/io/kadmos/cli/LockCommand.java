@@ -1,0 +1,183 @@
+package io.kadmos.cli;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Deadline;
+import io.kadmos.client.internal.Lease;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.format.Durations;
+
+/**
+ * {@code kadmos lock}. The lease counts as lost a third of its TTL before it can expire. The command gets the first half
+ * of that time to end after SIGTERM, and SIGKILL has the second half to take effect.
+ */
+@Command(description = "Run a command while holding a lock, and return the command's exit code.", footer = {
+        "%nThe command finds the fencing token in KADMOS_FENCE. If the lock cannot be renewed, the command",
+        "and all processes that it has started are stopped before the lock can expire.", "%nExample:",
+        "  kadmos lock locks/report --ttl 30s -- ./report.sh --monthly"})
+final class LockCommand implements Action {
+
+    private static final int CANNOT_RUN = 127;
+    /** How long processes get to end by themselves while the lock is held. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key of the lock.")
+    String key = "";
+
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND",
+            description = "The program and its arguments, after the argument --.")
+    List<String> program = new ArrayList<>();
+
+    @Option(names = "--ttl", paramLabel = "DURATION",
+            description = "How long the lock outlives a crash of this process, at least 1s. Default: 30s.")
+    String timeToLive = "30s";
+
+    @Option(names = "--wait", paramLabel = "DURATION",
+            description = "Exit with 4 if the lock is still taken after this time, such as 0 or 5m. Default: no limit.")
+    @Nullable String longestWait;
+
+    @Mixin
+    ClientOptions options = new ClientOptions();
+
+    @Spec
+    CommandSpec command = CommandSpec.create();
+
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private boolean isSignalled;
+    private boolean isWaiting = true;
+
+    @Override
+    public void run(Terminal terminal) {
+        List<String> arguments = command.commandLine().getParseResult().originalArgs();
+        if (!arguments.subList(0, arguments.size() - program.size()).contains("--") || options.isJson) {
+            throw Failure.usage(options.isJson
+                    ? "--json must not be used, because the output is that of COMMAND"
+                    : "COMMAND must follow the argument --, as in: kadmos lock KEY -- COMMAND");
+        }
+        Duration ttl = duration("--ttl", timeToLive);
+        Deadline deadline = longestWait == null ? Deadline.never() : Deadline.after(duration("--wait", longestWait));
+        Thread main = Thread.currentThread();
+        Thread hook = new Thread(() -> stopForSignal(main));
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            int exitCode = runHolding(acquire(ttl, deadline, terminal), ttl, terminal);
+            if (exitCode != 0) {
+                throw Failure.silent(exitCode);
+            }
+        } catch (ClientFailure failure) {
+            if (!isSignalled()) {
+                throw failure;
+            }
+        } finally {
+            ended.complete(true);
+        }
+        if (isSignalled()) {
+            new CompletableFuture<>().join(); // the JVM is about to exit, with 128 plus the number of the signal
+        }
+    }
+
+    private static Duration duration(String option, String text) {
+        return Durations.parse(text).orElseThrow(
+                () -> Failure.usage(option + " must be a duration such as 30s or 5m, not \"" + text + "\""));
+    }
+
+    /** Runs at SIGINT, SIGTERM and SIGHUP, and delays the exit until the command has ended and the lock is free. */
+    private void stopForSignal(Thread main) {
+        synchronized (this) {
+            isSignalled = true;
+            if (isWaiting && !ended.isDone()) {
+                main.interrupt();
+            }
+        }
+        ended.join();
+    }
+
+    private synchronized boolean isSignalled() {
+        return isSignalled;
+    }
+
+    private Lease acquire(Duration ttl, Deadline deadline, Terminal terminal) {
+        AtomicBoolean hasWaited = new AtomicBoolean();
+        Lease lease = Lease.acquire(options.connect(terminal), key, ttl, deadline, () -> {
+            if (!hasWaited.getAndSet(true)) {
+                terminal.report("Waiting for the lock " + key);
+            }
+        }).orElseThrow(() -> new Failure(Failure.CONDITION_FAILED, "another client holds the lock " + key));
+        synchronized (this) {
+            isWaiting = false;
+            var _ = Thread.interrupted();
+        }
+        return lease;
+    }
+
+    private int runHolding(Lease lease, Duration ttl, Terminal terminal) {
+        try {
+            return isSignalled() ? 0 : supervise(start(lease), lease, ttl, terminal);
+        } finally {
+            release(lease, terminal);
+        }
+    }
+
+    private ProcessTree start(Lease lease) {
+        try {
+            return ProcessTree.start(program, Map.of("KADMOS_FENCE", Long.toString(lease.fence())));
+        } catch (IOException e) {
+            throw new Failure(CANNOT_RUN, ClientFailure.describe(e));
+        }
+    }
+
+    /** Returns the exit code when no process of the tree is left. */
+    private int supervise(ProcessTree tree, Lease lease, Duration ttl, Terminal terminal) {
+        try {
+            while (lease.isHeld() && !isSignalled() && !tree.awaitCommand(POLL_INTERVAL)) {
+                tree.track();
+            }
+            // A terminal sends Ctrl-C to the command too, and many programs skip their cleanup at a second signal.
+            Deadline patience = Deadline.after(terminal.isInteractive() ? GRACE : Duration.ZERO);
+            while (lease.isHeld() && !patience.hasPassed() && !tree.awaitCommand(POLL_INTERVAL)) {
+                tree.track();
+            }
+            if (!lease.isHeld()) {
+                tree.terminate();
+                terminal.warn("stopping the command, because the lock is lost");
+            } else if (tree.terminate() && !isSignalled()) {
+                terminal.warn("stopping the processes that the command has left behind");
+            }
+            Duration half = ttl.dividedBy(6);
+            Deadline grace = Deadline.after(GRACE);
+            while (!grace.hasPassed() && !lease.expiry().plus(half.negated()).hasPassed() && tree.isAlive()) {
+                Nodes.pause(POLL_INTERVAL);
+            }
+        } finally {
+            tree.kill(GRACE);
+        }
+        return tree.exitCode();
+    }
+
+    /** A release that is not confirmed does not change the result, because the lock expires by itself. */
+    private static void release(Lease lease, Terminal terminal) {
+        try {
+            lease.release();
+        } catch (ClientFailure failure) {
+            if (failure.type().equals(Lease.LOST)) {
+                throw new Failure(failure.getMessage());
+            }
+            terminal.warn("the lock remains until it expires: " + failure.getMessage());
+        }
+    }
+}
