@@ -42,6 +42,10 @@ public final class Demo implements AutoCloseable {
     /** Starts the nodes and logs their progress. Returns when all are ready. After a failure, no node runs. */
     public void run() {
         LOG.info("starting {} nodes in this process, data under {}", layout.nodes(), layout.directory());
+        if (layout.nodes() > layout.options().nodes().orElse(layout.nodes())) {
+            LOG.info("that is more than --nodes, because every existing node may hold data; for fewer nodes, drain"
+                    + " some, or remove {} and with it all keys", layout.directory());
+        }
         try {
             nodes.startAll();
         } catch (RuntimeException e) {

@@ -62,7 +62,7 @@ final class DemoController {
 
     @PostMapping("/demo/nodes/{name}/start")
     DemoView start(@PathVariable("name") String name) {
-        nodes.start(name);
+        nodes.start(name, self);
         return demo();
     }
 

@@ -53,13 +53,14 @@ record DemoLayout(Path directory, DemoOptions options, String secret, DemoFile s
         int existing = IntStream.rangeClosed(1, DemoOptions.MAX_NODES)
                 .filter(number -> Files.exists(directory.resolve(name(number)))).max().orElse(0);
         Optional<DemoFile> found = DemoFile.read(directory);
-        DemoFile before = found.orElse(existing > 0 ? OLD_DEMO : new DemoFile(CLUSTER, options.nodes(), 0));
+        DemoFile before = found.orElse(
+                existing > 0 ? OLD_DEMO : new DemoFile(CLUSTER, options.nodes().orElse(DemoOptions.USUAL_NODES), 0));
         DemoFile stored = new DemoFile(before.cluster(), before.initialNodes(), options.zones().orElse(before.zones()));
         if (!found.equals(Optional.of(stored))) {
             stored.write(directory);
         }
         return new DemoLayout(directory, options, secret, stored,
-                Math.max(options.nodes(), Math.max(existing, stored.initialNodes())));
+                Math.max(options.nodes().orElse(0), Math.max(existing, stored.initialNodes())));
     }
 
     String cluster() {

@@ -71,13 +71,17 @@ final class DemoNodes implements AutoCloseable {
         }
     }
 
-    synchronized void start(String name) {
+    /** Starts a node on a request to the gateway {@code self}. A node that was drained directly is restarted. */
+    synchronized void start(String name, String self) {
         DemoNode node = named(name);
         State state = node.state();
-        if (node.isUp() && state != State.DRAINED) {
-            throw wrongState(node, state, "stopped or drained");
+        if (node.isUp()) {
+            if (state != State.DRAINED) {
+                throw wrongState(node, state, "stopped or drained");
+            }
+            requireOtherGateway(node, self);
+            node.stop(State.DRAINED);
         }
-        node.stop(State.DRAINED);
         start(node);
     }
 

@@ -16,11 +16,14 @@ import io.kadmos.config.settings.SettingException;
  * @param zones the number of zones, which may be 0; empty to keep the zones of the directory
  * @param otherArguments the arguments that are not options of the demo
  */
-public record DemoOptions(int nodes, int k, Optional<Integer> zones, int portOffset, List<String> otherArguments) {
+public record DemoOptions(Optional<Integer> nodes, int k, Optional<Integer> zones, int portOffset,
+        List<String> otherArguments) {
 
     /** The first nodes have a gateway. They are also the smallest demo. */
     static final int GATEWAYS = 5;
     static final int MAX_NODES = 64;
+    /** Enough for most lookups to take two hops, and few enough to add little to the start time. */
+    static final int USUAL_NODES = 20;
     /** One zone for each copy, which is what {@code --zones} means without a number. */
     static final int USUAL_ZONES = 3;
     /** A zone is named by a letter. */
@@ -33,7 +36,8 @@ public record DemoOptions(int nodes, int k, Optional<Integer> zones, int portOff
             Starts a cluster in one process, on loopback, with its data in ./kadmos-demo. The first five
             nodes serve HTTP on ports 8080 to 8084. Ctrl-C stops all nodes.
 
-              --nodes N         Number of nodes, 5 to 64. Default: 5. Existing nodes always start.
+              --nodes N         Number of nodes, 5 to 64. Default: 20 in a new demo. Existing nodes
+                                always start.
               --k N             Contacts per k-bucket, 1 to 256. Default: 3.
               --zones [N]       Spread the nodes over N zones, 0 to 26, or over 3 without N, and use
                                 balanced placement. Default: as before, or none in a new demo.
@@ -85,7 +89,7 @@ public record DemoOptions(int nodes, int k, Optional<Integer> zones, int portOff
                 throw new SettingException(parts[0] + " is given twice: it must be given once");
             }
         }
-        return new DemoOptions(given.getOrDefault(Option.NODES, GATEWAYS), given.getOrDefault(Option.K, DEFAULT_K),
+        return new DemoOptions(Optional.ofNullable(given.get(Option.NODES)), given.getOrDefault(Option.K, DEFAULT_K),
                 Optional.ofNullable(given.get(Option.ZONES)), given.getOrDefault(Option.PORT_OFFSET, 0), others);
     }
 

@@ -44,7 +44,14 @@ final class NodeLauncher {
 
     /** Starts a node and waits until it runs, which is before it is ready. */
     Launched launch(int number) {
-        return DemoLayout.hasGateway(number) ? withGateway(number) : withoutGateway(number);
+        // A request thread has the class loader of its web server, which stops working when that gateway stops.
+        ClassLoader callers = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(application.getClassLoader());
+        try {
+            return DemoLayout.hasGateway(number) ? withGateway(number) : withoutGateway(number);
+        } finally {
+            Thread.currentThread().setContextClassLoader(callers);
+        }
     }
 
     private Launched withGateway(int number) {
