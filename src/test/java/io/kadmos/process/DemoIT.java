@@ -79,8 +79,7 @@ final class DemoIT {
             awaitState(demo, 2, "node-3", "running");
             demo.control(2, "/node-3/drain");
             awaitState(demo, 2, "node-3", "drained");
-            assertThat(demo.node(2, "/cluster/nodes", "node-3").path("slots").asInt(0)).isZero();
-            assertThat(demo.node(2, "/cluster/nodes", "node-9").path("slots").asInt()).isPositive();
+            eventually().until(() -> !holdsSlots(demo, "node-3") && holdsSlots(demo, "node-9"));
             demo.terminate();
             assertThat(demo.log()).doesNotContain("ERROR", "Exception");
         }
@@ -155,27 +154,28 @@ final class DemoIT {
         assertThat(exact).isGreaterThanOrEqualTo(LOOKUPS * 99 / 100);
     }
 
-    /** Stops node-2, node-5, node-8 and so on, which include two of the gateways that the clients use. */
+    /**
+     * Stops every third node, including two of the gateways that the clients use, and adds a node for each. The next
+     * node stops as soon as every slot can spare it, often while the slots of the previous one are still moving.
+     */
     private static void assertLinearizableWhileNodesAreReplaced(DemoProcess demo) throws Exception {
         List<Gateway> gateways = IntStream.rangeClosed(1, GATEWAYS)
                 .<Gateway>mapToObj(gateway -> path -> demo.request(gateway, path)).toList();
-        String cluster = demo.json(1, "/cluster").at("/cluster/id").asString();
+        List<String> victims = IntStream.iterate(2, number -> number <= NODES, number -> number + 3)
+                .mapToObj(number -> "node-" + number).toList();
+        assertThat(victims).hasSize(11).allMatch(name -> holdsSlots(demo, name));
         try (Load load = new Load(() -> gateways, "churn/")) {
             load.start();
-            for (int number = 2; number <= NODES; number += 3) {
-                String name = "node-" + number;
-                JsonNode node = demo.node(1, "/cluster/nodes", name);
-                assertThat(node.path("slots").asInt()).as("slots of %s", name).isPositive();
-                int writes = load.acknowledgedWrites();
+            for (String name : victims) {
+                eventually().until(() -> demo.json(1, "/cluster/stop-check?node=" + name).path("safe").asBoolean());
                 demo.control(1, "/" + name + "/stop");
                 demo.control(1, "?count=1");
-                if (number > 2) { // the first node shows that replace-after works; a force-removal is quicker
-                    String path = "/cluster/nodes/" + node.path("id").asString() + "/give-up?confirm=" + cluster;
-                    eventually().until(() -> demo.post(1, path).statusCode() == 200 || !holdsSlots(demo, name));
-                }
-                eventually().until(() -> !holdsSlots(demo, name) && load.acknowledgedWrites() > writes
-                        && demo.json(1, "/cluster").at("/slots/underReplicated").asInt() == 0);
+                int writes = load.acknowledgedWrites();
+                eventually().until(() -> load.acknowledgedWrites() > writes
+                        && !demo.node(1, "/cluster/nodes", name).path("state").asString("").equals("active"));
             }
+            eventually().until(() -> victims.stream().noneMatch(name -> holdsSlots(demo, name))
+                    && demo.json(1, "/cluster").at("/slots/underReplicated").asInt() == 0);
             load.stop();
             assertThat(load.lost()).isEmpty();
             assertThat(load.history().violations()).isEmpty();
