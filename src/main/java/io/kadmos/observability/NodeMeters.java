@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.event.NodeEvent.AbortCause;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.event.NodeEvent.Direction;
 import io.kadmos.dht.event.NodeEvent.Discard;
@@ -34,6 +35,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     private final MeterRegistry registry;
     private final MeterTable<Direction, Counter> datagrams;
     private final MeterTable<DropReason, Counter> dropped;
+    private final MeterTable<AbortCause, Counter> aborts;
     private final MeterGrid<Phase, RoundEnd, Counter> rounds;
     private final MeterGrid<ReconfigurationReason, ChangeEnd, Counter> changed;
     private final MeterTable<Direction, Counter> transferredBytes;
@@ -74,6 +76,8 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 "Dropped datagrams", "reason", Words.of(reason)));
         rounds = new MeterGrid<>(Phase.class, RoundEnd.class, (phase, end) -> counter("kadmos.paxos.rounds",
                 "Paxos rounds of key operations", "phase", Words.of(phase), "outcome", Words.of(end)));
+        aborts = new MeterTable<>(AbortCause.class, cause -> counter("kadmos.transaction.aborts",
+                "Attempts of transactions that this node aborted because they held a lock", "cause", Words.of(cause)));
         changed = new MeterGrid<>(ReconfigurationReason.class, ChangeEnd.class, (reason, end) -> counter(
                 "kadmos.reconfigurations", "Attempted reconfigurations of slots", "reason", Words.of(reason),
                 "outcome", Words.of(end)));
@@ -127,6 +131,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 lookups.record(elapsed);
                 lookupHops.record(hops);
             }
+            case NodeEvent.TransactionAborted(var cause) -> aborts.of(cause).increment();
             case NodeEvent.RoundEnded(var phase, var end) -> rounds.of(phase, end).increment();
             case NodeEvent.CorruptionFound _ -> corruptRecords.increment();
             case NodeEvent.ValueDiscarded(_, var by) -> discardedValues.of(by).increment();

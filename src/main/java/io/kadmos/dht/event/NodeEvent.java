@@ -63,6 +63,9 @@ public sealed interface NodeEvent {
     /** A round of an operation on a key ended at this gateway (protocol.md §4). */
     record RoundEnded(Phase phase, RoundEnd end) implements NodeEvent {}
 
+    /** This gateway aborted an attempt of a transaction that it does not run itself (protocol.md X4, X6). */
+    record TransactionAborted(AbortCause cause) implements NodeEvent {}
+
     /** A record on this disk failed its checksum. This node repairs it from the other replicas (protocol.md R14). */
     record CorruptionFound(int slot) implements NodeEvent {}
 
@@ -155,5 +158,13 @@ public sealed interface NodeEvent {
         TOMBSTONES,
         /** Another proposer started a reconfiguration and did not finish it. */
         UNDECIDED
+    }
+
+    /** Why a gateway aborted a transaction. */
+    enum AbortCause {
+        /** An older operation needed one of its keys. */
+        CONFLICT,
+        /** It held its locks for too long, most likely because its gateway has stopped. */
+        TIMEOUT
     }
 }

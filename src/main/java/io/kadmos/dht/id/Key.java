@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable key: 1 to 512 bytes of valid UTF-8. Keys are compared byte by byte, without case folding or
  * normalization. Keys that start with a zero byte are internal, and clients cannot address them: idempotency records
- * (protocol.md R19), upload records and chunks (protocol.md L1).
+ * (protocol.md R19), upload records and chunks (protocol.md L1), and the records and results of transactions.
  */
 public final class Key implements Comparable<Key> {
 
@@ -89,7 +89,7 @@ public final class Key implements Comparable<Key> {
         return ofUtf8(utf8);
     }
 
-    /** Whether this is the key of an idempotency record, an upload record or a chunk. */
+    /** Whether this is a key that no client can address. */
     public boolean isInternal() {
         return utf8[0] == INTERNAL;
     }

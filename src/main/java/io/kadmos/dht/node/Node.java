@@ -36,6 +36,9 @@ import io.kadmos.dht.register.Subscriber;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.transaction.Review;
+import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.dht.register.transaction.TransactionOutcome;
 import io.kadmos.dht.register.watch.Subscription;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.EventLoop.Timer;
@@ -135,6 +138,20 @@ public final class Node {
     /** Applies a mutation at most once. The outcome comes within the timeout of the call. */
     public CompletableFuture<WriteOutcome> write(Key key, Mutation mutation, Call call) {
         return operate(refusal -> refusal, (node, done) -> node.write(key, mutation, call, done));
+    }
+
+    /**
+     * Runs a transaction. The outcome comes within the timeout of the call. The review may respond on any thread.
+     *
+     * @throws IllegalStateException unless {@link Feature#TRANSACTIONS} is on
+     */
+    public CompletableFuture<TransactionOutcome> transact(Transaction transaction, Review review, Call call) {
+        if (!isOn(Feature.TRANSACTIONS)) {
+            throw new IllegalStateException("transactions are not on");
+        }
+        Review onLoop = (draft, done) -> review.check(draft, verdict -> loop.execute(() -> done.accept(verdict)));
+        return operate(refusal -> new TransactionOutcome.Aborted(refusal.reason()),
+                (node, done) -> node.transact(transaction, onLoop, call, done));
     }
 
     /** Prepares the upload of a value that is too large for one record. The caller must close it. */

@@ -31,6 +31,9 @@ import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.DownloadRun;
 import io.kadmos.dht.register.large.UploadRun;
 import io.kadmos.dht.register.policy.PrefixUpkeep;
+import io.kadmos.dht.register.transaction.Review;
+import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.dht.register.transaction.TransactionOutcome;
 import io.kadmos.dht.register.watch.Subscribers;
 import io.kadmos.dht.register.watch.Subscription;
 import io.kadmos.dht.rpc.CallResult;
@@ -74,6 +77,10 @@ final class NodeOperations {
 
     void write(Key key, Mutation mutation, Call call, Consumer<WriteOutcome> done) {
         registers.write(key, mutation, call, done);
+    }
+
+    void transact(Transaction transaction, Review review, Call call, Consumer<TransactionOutcome> done) {
+        parts.transaction(transaction, review, call).start(done);
     }
 
     UploadRun upload(Key key) {

@@ -2,6 +2,7 @@ package io.kadmos.dht.node;
 
 import java.time.Duration;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
@@ -22,6 +23,11 @@ import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.register.replica.ReplicaServer;
+import io.kadmos.dht.register.transaction.AbandonedTransactions;
+import io.kadmos.dht.register.transaction.LockResolver;
+import io.kadmos.dht.register.transaction.Review;
+import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.dht.register.transaction.TransactionRun;
 import io.kadmos.dht.register.upkeep.CorruptionRepair;
 import io.kadmos.dht.register.upkeep.ExpirySweeper;
 import io.kadmos.dht.register.upkeep.Repair;
@@ -55,6 +61,8 @@ final class RegisterParts {
     private final StorageReports storage;
     private final StallMonitor stalls;
     private final PrefixUpkeep prefixes;
+    private final LockResolver locks;
+    private final AbandonedTransactions abandoned;
 
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
@@ -86,6 +94,9 @@ final class RegisterParts {
         stalls = new StallMonitor(context.loop(), this::isFailing);
         prefixes = new PrefixUpkeep(replica, client, membership::peers, this::ownStorage,
                 Math.clamp(settings.rowCacheBytes() / 16, 1 << 12, 1 << 24));
+        locks = new LockResolver(client);
+        abandoned = new AbandonedTransactions(replica, client, locks);
+        client.handleLocksWith(locks);
         rows.onCorruption(corruptionRepair::found);
         members.use(storage);
         client.throttleExpiringWritesWhile(sweeper::isBehind);
@@ -124,6 +135,7 @@ final class RegisterParts {
         repair.start();
         sweeper.start();
         collector.start();
+        abandoned.start();
         scrub.start();
         storage.start();
         stalls.start();
@@ -141,6 +153,10 @@ final class RegisterParts {
 
     UploadRun upload(Key key) {
         return new UploadRun(client, largeValues, collector, key);
+    }
+
+    TransactionRun transaction(Transaction transaction, Review review, Call call) {
+        return new TransactionRun(client, locks, transaction, review, call);
     }
 
     DownloadRun download(Manifest manifest) {

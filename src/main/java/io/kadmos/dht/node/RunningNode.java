@@ -68,6 +68,7 @@ final class RunningNode {
         Rows rows = new Rows(disk, ceiling, settings.registers().rowCacheBytes(), events);
         rows.bodies().use(settings.inlineBodyBytes(),
                 () -> metadata.permanentFeatures().contains(Feature.LARGE_VALUES));
+        rows.transactions().beforeStoring(() -> metadata.requirePermanent(Feature.TRANSACTIONS));
         SlotTable table = new SlotTable(self.asMember(), new SlotStates(disk), rows,
                 new DiskTrust(self.asMember(), metadata.unconfirmedEdits()));
         stored = new StoredState(rows, table, new PeerWriteWatermarks(disk, loop));

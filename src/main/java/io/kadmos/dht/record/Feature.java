@@ -11,7 +11,9 @@ public enum Feature {
     BALANCED_PLACEMENT(1, false),
 
     /** Large bodies stored in their own files. It changes the disk format, so it is permanent. */
-    VALUE_FILES(2, true);
+    VALUE_FILES(2, true),
+    /** Atomic changes of several keys. Their locks change the disk format, so it is permanent. */
+    TRANSACTIONS(3, true);
 
     private final int bit;
     private final boolean isPermanent;

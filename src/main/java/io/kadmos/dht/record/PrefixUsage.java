@@ -18,7 +18,7 @@ public record PrefixUsage(long keys, long bytes, long evictableBytes) {
 
     /** The usage of one row; the summary is null if the row is absent or corrupt. */
     public static PrefixUsage of(Key key, @Nullable Summary row) {
-        if (row == null || !row.hasValue()) {
+        if (row == null || !row.unlocked().hasValue()) {
             return NONE;
         }
         long bytes = bytesOf(key, row.bytes());

@@ -15,7 +15,9 @@ import java.util.List;
  * ballot   epoch u32, hlc u64, proposer u64
  * version  hlc u64, writer u64
  * history  chain count u64, created epoch u32, n u8 ≤ 8, n × (op u128, version, created u8)
- * header   flags u8 (1 tombstone, 2 expires), accepted ballot, version, expiry u64 if flagged, history
+ * header   flags u8 (1 tombstone, 2 expires, 4 locked), accepted ballot, version, expiry u64 if flagged, history,
+ *          lock if flagged
+ * lock     transaction as a version, priority u64, was absent u8
  * body     n u8 ≤ 192, n characters of label, m u32 ≤ 1 MiB, m bytes
  * label    content type ≤ 127, and if the value has a content encoding: 0x1f, content encoding ≤ 64
  * record   header, body unless it is a tombstone
@@ -36,6 +38,8 @@ public final class RecordCodec {
     private static final int WRITE_HISTORY_HEAD_BYTES = 8 + 4 + 1;
     private static final int TOMBSTONE = 1;
     private static final int EXPIRES = 2;
+    private static final int LOCKED = 4;
+    private static final int LOCK_BYTES = VERSION_BYTES + Long.BYTES + 1;
     private static final int MAX_LABEL = Body.MAX_CONTENT_TYPE + 1 + Body.MAX_CONTENT_ENCODING;
 
     private RecordCodec() {}
@@ -62,31 +66,38 @@ public final class RecordCodec {
     /** The encoded size of a record header. */
     public static int size(RecordHeader header) {
         int expiryBytes = header.expiresAtMillis() == RecordHeader.NEVER ? 0 : Long.BYTES;
-        return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(header.history());
+        return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(header.history())
+ + (header.lock() == null ? 0 : LOCK_BYTES);
     }
 
     /** Appends a record header. */
     public static void write(RecordHeader header, ByteBuffer out) {
         boolean expires = header.expiresAtMillis() != RecordHeader.NEVER;
-        out.put((byte) ((header.tombstone() ? TOMBSTONE : 0) | (expires ? EXPIRES : 0)));
+        TransactionLock lock = header.lock();
+        out.put((byte) ((header.tombstone() ? TOMBSTONE : 0) | (expires ? EXPIRES : 0) | (lock == null ? 0 : LOCKED)));
         write(header.accepted(), out);
         write(header.version(), out);
         if (expires) {
             out.putLong(header.expiresAtMillis());
         }
         write(header.history(), out);
+        if (lock != null) {
+            write(lock.transaction(), out);
+            out.putLong(lock.priority()).put((byte) (lock.wasAbsent() ? 1 : 0));
+        }
     }
 
     /** Reads a record header. */
     public static RecordHeader readHeader(ByteBuffer in) {
         int flags = in.get();
-        if ((flags & ~(TOMBSTONE | EXPIRES)) != 0) {
+        if ((flags & ~(TOMBSTONE | EXPIRES | LOCKED)) != 0) {
             throw new IllegalArgumentException("unknown record header flags: " + flags);
         }
         Ballot accepted = readBallot(in);
         Version version = readVersion(in);
         long expiresAtMillis = (flags & EXPIRES) == 0 ? RecordHeader.NEVER : in.getLong();
-        return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readHistory(in));
+        return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readHistory(in),
+ (flags & LOCKED) == 0 ? null : new TransactionLock(readVersion(in), in.getLong(), in.get() != 0));
     }
 
     /** The encoded size of a write history. */

@@ -30,7 +30,12 @@ public record Summary(RecordHeader header, String contentType, int bytes) {
                 .orElseGet(() -> new Summary(header, stored.body().contentType(), stored.body().value().length()));
     }
 
-    /** Whether the record has a value. */
+    /** The state that the key has under its lock, if it has one. */
+    public Summary unlocked() {
+        return header.lock() == null ? this : new Summary(header.unlocked(), contentType, bytes);
+    }
+
+    /** Whether the record has a value. A locked record always has one; see {@link #unlocked}. */
     public boolean hasValue() {
         return !header.tombstone();
     }

@@ -28,6 +28,15 @@ public record Version(long hlc, long writer) implements Comparable<Version> {
         return new Version(hlc, 0);
     }
 
+    /** The version under the lock of a key that had no record. It is no change that subscribers need to hear of. */
+    public static Version ofPlaceholder(long hlc) {
+        return new Version(hlc, 1);
+    }
+
+    public boolean isOfPlaceholder() {
+        return writer == 1;
+    }
+
     /** Whether this is the version of a tombstone that replaced an expired value. */
     public boolean isOfExpiry() {
         return writer == 0;

@@ -15,6 +15,8 @@ public record NotApplied(Reason reason) implements ReadOutcome, WriteOutcome, Li
         NOT_JOINED,
         /** Too many operations wait for this key, or on this node. */
         OVERLOADED,
+        /** Transactions kept a key locked, or kept aborting this one, until the deadline (protocol.md X4). */
+        CONFLICT,
         /** This node has no memory left for the value. */
         NO_MEMORY,
         /** The disk of a member is above its high-water mark, and the write sets a value. */

@@ -56,9 +56,9 @@ public interface Disk {
      */
     default void raiseFormat(Format format) {}
 
-    /** The formats after the first, each named after its feature. A later one includes the earlier ones. */
+    /** The formats after the first, each named after its feature. A version that opens one opens the earlier ones. */
     enum Format {
-        LARGE_VALUES, VALUE_FILES
+        LARGE_VALUES, VALUE_FILES, TRANSACTIONS
     }
 
     /** Whether the volume is above its high watermark. Writes still succeed. */

@@ -24,6 +24,7 @@ final class Layout {
     private static final byte SLOT_STATES = 'c';
     private static final byte WATERMARKS = 'm';
     private static final byte INDEX = 'k';
+    private static final byte TRANSACTIONS = 'x';
     private static final int ROW_PREFIX = 1 + Short.BYTES + Id.BYTES;
     private static final int EXPIRY_PREFIX = 1 + Long.BYTES + Short.BYTES;
 
@@ -180,6 +181,23 @@ final class Layout {
     /** The time of an expiry entry. */
     static long timeOfExpiry(byte[] expiryKey) {
         return ByteBuffer.wrap(expiryKey).getLong(1);
+    }
+
+    /** The key of the entry for a row that belongs to an unfinished transaction: slot, key. */
+    static byte[] transactionRow(Slot slot, Key key) {
+        ByteBuffer buffer = ByteBuffer.allocate(1 + Short.BYTES + key.length());
+        key.writeTo(buffer.put(TRANSACTIONS).putShort((short) slot.index()));
+        return buffer.array();
+    }
+
+    /** The key range of those entries; the end is exclusive. */
+    static byte[][] transactionRows() {
+        return new byte[][]{{TRANSACTIONS}, {TRANSACTIONS + 1}};
+    }
+
+    /** The key within such an entry. @throws IllegalArgumentException if there is none */
+    static Key keyOfTransactionRow(byte[] entry) {
+        return keyAfter(entry, 1 + Short.BYTES);
     }
 
     /** The key of another disk's write watermark. */

@@ -61,6 +61,8 @@ public final class NodeMetadata {
     private boolean bootstrapConfirmed;
     private boolean restored;
     private FeatureSet permanentFeatures = FeatureSet.NONE;
+    /** Includes the permanent features whose write is not durable yet. */
+    private FeatureSet submittedFeatures = FeatureSet.NONE;
     private long promiseCeiling;
     private long brokenClosedTimestamp;
     private @Nullable Long unconfirmed;
@@ -136,7 +138,16 @@ public final class NodeMetadata {
         turnOn(permanentFeatures.with(feature), List.of(), durable);
     }
 
-    private void turnOn(FeatureSet permanent, List<Edit> others, Runnable durable) {
+    /** Makes a permanent feature durable no later than the next batch, unless it already is. */
+    public void requirePermanent(Feature feature) {
+        if (!permanentFeatures.contains(feature) && !submittedFeatures.contains(feature)) {
+            rememberPermanent(feature, () -> {});
+        }
+    }
+
+    private void turnOn(FeatureSet wanted, List<Edit> others, Runnable durable) {
+        FeatureSet permanent = new FeatureSet(wanted.bits() | submittedFeatures.bits());
+        submittedFeatures = permanent;
         raiseFormatFor(permanent);
         List<Edit> batch = new ArrayList<>(others);
         batch.add(metadataEdit(PERMANENT_FEATURES, MetadataFormat.features(permanent)));
@@ -150,6 +161,9 @@ public final class NodeMetadata {
         if (!permanent.isEmpty()) {
             disk.raiseFormat(
                     permanent.contains(Feature.VALUE_FILES) ? Disk.Format.VALUE_FILES : Disk.Format.LARGE_VALUES);
+        }
+        if (permanent.contains(Feature.TRANSACTIONS)) {
+            disk.raiseFormat(Disk.Format.TRANSACTIONS);
         }
     }
 

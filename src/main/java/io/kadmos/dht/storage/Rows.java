@@ -66,6 +66,7 @@ public final class Rows {
     private final KeyChangeLog changes = new KeyChangeLog();
     private Consumer<UploadId> uploadListener = upload -> {};
     private final RowLoader loader;
+    private final TransactionRows transactions;
     private List<PrefixCounter> counters = List.of();
 
     /**
@@ -79,6 +80,7 @@ public final class Rows {
         this.bodies = new BodyTable(disk);
         this.scans = new RowScans(disk, this, bodies::isCorrupt);
         this.events = events;
+        this.transactions = new TransactionRows(disk);
         this.loader = new RowLoader(disk, cached, bodies, ceiling, events);
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
@@ -108,11 +110,12 @@ public final class Rows {
                 case Scanned.Unreadable(var reason) -> started.accept(Optional.of(
                         StorageException.corrupt("slot digests: " + reason)));
                 case Scanned.Entries(var entries, _) -> {
-                    boolean isIntact = entries.stream().allMatch(digests::loadEntry);
-                    started.accept(isIntact
-                            ? Optional.empty()
-                            : Optional.of(new StorageException(
-                                    "the data directory is corrupt, or an unknown version wrote it: slot digests")));
+                    if (entries.stream().allMatch(digests::loadEntry)) {
+                        transactions.load(Layout.transactionRows()[0], () -> started.accept(Optional.empty()));
+                    } else {
+                        started.accept(Optional.of(new StorageException(
+                                "the data directory is corrupt, or an unknown version wrote it: slot digests")));
+                    }
                 }
             }
         });
@@ -248,6 +251,7 @@ public final class Rows {
 
     private Row.PendingWrite replace(Row row, @Nullable StoredRecord record, List<Edit> batch) {
         batch.addAll(edits.of(row, record));
+        transactions.edit(row, record, batch);
         Row.PendingWrite write = replaceInMemory(row, record);
         recounted(row, record);
         return write;
@@ -363,6 +367,11 @@ public final class Rows {
     /** The values in the order in which they expire. */
     public Expiries expiries() {
         return new Expiries(disk, this);
+    }
+
+    /** The locked keys and the transaction records. */
+    public TransactionRows transactions() {
+        return transactions;
     }
 
     /** A check of the rows and values on the disk. */

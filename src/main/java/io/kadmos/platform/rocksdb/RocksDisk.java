@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
-import io.kadmos.dht.storage.StorageException;
 
 /**
  * A {@link Disk} on RocksDB, with group commit.
@@ -125,7 +124,11 @@ public final class RocksDisk implements Disk, AutoCloseable {
     public void raiseFormat(Disk.Format format) {
         boolean usesFiles = format == Disk.Format.VALUE_FILES;
         writer.inOrder(() -> {
-            raiseDirectoryFormat.accept(usesFiles ? DiskIdentity.VALUE_FILES_FORMAT : DiskIdentity.LARGE_VALUES_FORMAT);
+            raiseDirectoryFormat.accept(switch (format) {
+                case LARGE_VALUES -> DiskIdentity.LARGE_VALUES_FORMAT;
+                case VALUE_FILES -> DiskIdentity.VALUE_FILES_FORMAT;
+                case TRANSACTIONS -> DiskIdentity.TRANSACTIONS_FORMAT;
+            });
             store.useBlobFiles();
             if (usesFiles && allowsValueFiles) {
                 files.turnOn();

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Explanation;
@@ -96,6 +98,7 @@ public final class RegisterClient {
     private final AsyncSemaphore throttled = new AsyncSemaphore(MAX_THROTTLED_WRITES);
     private BooleanSupplier isExpiryBehind = () -> false;
     private final BooleanSupplier isRestored;
+    private @Nullable LockHandler locks;
     /** The latest batch of updates for each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
 
@@ -119,6 +122,16 @@ public final class RegisterClient {
     /** Limits the number of concurrent writes with a TTL while a condition holds (protocol.md S3). */
     public void throttleExpiringWritesWhile(BooleanSupplier isBehind) {
         isExpiryBehind = isBehind;
+    }
+
+    /** Sets what handles the locks of transactions, which itself needs this gateway. */
+    public void handleLocksWith(LockHandler handler) {
+        locks = handler;
+    }
+
+    /** Whether writes need a timed chain, because the cluster has imported a backup (protocol.md R24). */
+    public boolean isRestored() {
+        return isRestored.getAsBoolean();
     }
 
     /** Reads a key as a quorum holds it. */
@@ -212,7 +225,7 @@ public final class RegisterClient {
         if (isRestored.getAsBoolean()) {
             operation.useTimedChain();
         }
-        run(gateway, key, operation, deadline, ending -> done.accept(switch (ending) {
+        runPastLocks(key, operation, gateway.clock().latest(), deadline, ending -> done.accept(switch (ending) {
             case Ending.Succeeded(Result.Done(var applied), var durable, var replicas, _) ->
                 new Written(applied, durable, replicas);
             case Ending.Succeeded(Result.Failed(var current), _, _, _) -> new PreconditionFailed(current);
@@ -228,7 +241,10 @@ public final class RegisterClient {
         return gateway.trustedTime().instant().map(now -> now.plus(timeToLive));
     }
 
-    /** Runs an identity round: a quorum accepts the record of the key again, so that all members come to hold it. */
+    /**
+ * Runs an identity round: a quorum accepts the record of the key again, so that all members come to hold it.
+ * The result ignores any lock.
+ */
     public void repair(Key key, Call call, Consumer<ReadOutcome> done) {
         identityRound(gateway, key, Deadline.of(call, gateway.loop()), done);
     }
@@ -256,9 +272,15 @@ public final class RegisterClient {
     private void readThrough(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
         Consumer<ReadRun.Ending> watch = ending -> {
             switch (ending) {
-                case ReadRun.Ending.Agreed(var held) -> done.accept(held.read());
+                case ReadRun.Ending.Agreed(var held) -> readPastLock(through, key, held, deadline, done);
                 case ReadRun.Ending.Failed(var reason) -> done.accept(new NotApplied(reason));
-                case ReadRun.Ending.NeedsIdentityRound() -> identityRound(through, key, deadline, done);
+                case ReadRun.Ending.NeedsIdentityRound() -> run(through, key, new IdentityRound(), deadline, round -> {
+                    if (round instanceof Ending.Succeeded(Result.Kept(var held), _, _, _)) {
+                        readPastLock(through, key, held, deadline, done);
+                    } else {
+                        done.accept(readOutcome(round));
+                    }
+                });
             }
         };
         Permit place = new Permit(reads);
@@ -270,6 +292,50 @@ public final class RegisterClient {
         Runnable start = () -> new ReadRun(through, key, deadline, turn::release, end).start();
         Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
         place.hold(deadline, () -> turn.hold(deadline, start, refuse), refuse);
+    }
+
+    /** Returns a chosen record, unless a transaction that may have committed holds it (protocol.md X4). */
+    private void readPastLock(GatewayContext through, Key key, ReplicaValue held, Deadline deadline,
+            Consumer<ReadOutcome> done) {
+        TransactionLock lock = held.lock();
+        if (lock == null) {
+            done.accept(held.read());
+            return;
+        }
+        Consumer<LockHandler.Ending> next = ending -> {
+            switch (ending) {
+                case LockHandler.Ending.Undecided() -> done.accept(held.read());
+                case LockHandler.Ending.Removed() -> readThrough(through, key, deadline, done);
+                case LockHandler.Ending.Failed(var reason) -> done.accept(new NotApplied(reason));
+            }
+        };
+        if (held.unlocked().isExpiredAt(gateway.trustedTime())) {
+            Objects.requireNonNull(locks).remove(key, lock, gateway.clock().latest(), deadline, next);
+        } else {
+            Objects.requireNonNull(locks).inspect(key, lock, deadline, next);
+        }
+    }
+
+    /**
+     * Runs an operation, and again after each lock that blocks it has been removed. It waits outside the key's queue,
+     * which the removal needs.
+     *
+     * @param priority the HLC timestamp at which the client's operation began
+     */
+    public void runPastLocks(Key key, Operation operation, long priority, Deadline deadline, Consumer<Ending> done) {
+        run(gateway, key, operation, deadline, ending -> {
+            if (!(ending instanceof Ending.Succeeded(Result.Blocked(var lock), _, _, _))) {
+                done.accept(ending);
+                return;
+            }
+            Objects.requireNonNull(locks).remove(key, lock, priority, deadline, removal -> {
+                if (removal instanceof LockHandler.Ending.Failed(var reason)) {
+                    done.accept(operation.isSent() ? new Ending.Uncertain() : new Ending.NothingDone(reason));
+                } else {
+                    runPastLocks(key, operation, priority, deadline, done);
+                }
+            });
+        });
     }
 
     private void identityRound(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
@@ -344,7 +410,7 @@ public final class RegisterClient {
         gateway.members().ask(members.next(), query, deadline.call(share), result -> {
             if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)) {
                 ReplicaValue held = new ReplicaValue(header, body);
-                boolean gone = held.isExpiredAt(gateway.trustedTime());
+                boolean gone = held.unlocked().isExpiredAt(gateway.trustedTime());
                 done.accept(gone ? ReplicaValue.NOTHING.read() : held.read());
             } else if (result instanceof CallResult.Responded(Response.WrongEpoch(var newer), _)
                     && newer.isAfter(query.where().epoch())) {

@@ -144,7 +144,7 @@ final class HeardChanges {
         each.said.merge(node, said, Report::newer);
         each.newsAt = now();
         if (isChosen(key, each, said.ballot())) {
-            choose(key, each, said.summary());
+            choose(key, each, said.summary().unlocked());
         }
         check();
     }
@@ -162,6 +162,7 @@ final class HeardChanges {
         }).isWon()).isPresent();
     }
 
+    /** A locked record is reported as the state under its lock, because it may hide the write that came before it. */
     private void choose(Key key, Open each, Summary summary) {
         each.said.values().removeIf(other -> !summary.header().accepted().isBelow(other.ballot()));
         if (each.said.isEmpty()) {
@@ -172,7 +173,8 @@ final class HeardChanges {
         if (latest.size() > REMEMBERED) {
             latest.pollFirstEntry();
         }
-        if (before == null || !isSameValue(before.header(), summary.header())) {
+        if (!summary.header().version().isOfPlaceholder()
+ && (before == null || !isSameValue(before.header(), summary.header()))) {
             chosen.accept(key, summary);
         }
     }

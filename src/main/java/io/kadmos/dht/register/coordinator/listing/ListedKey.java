@@ -40,6 +40,9 @@ final class ListedKey {
      *     omitted
      */
     static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> reported) {
+        if (isLocked(reported)) {
+            return new Verdict.Open();
+        }
         Ballot floor = Ballot.absentIn(configuration.epoch());
         Ballot newest = reported.values().stream().map(row -> accepted(row, floor)).max(Comparator.naturalOrder())
                 .orElse(floor);
@@ -54,6 +57,11 @@ final class ListedKey {
         return isOfThisEpoch || reported.size() < configuration.members().size()
                 ? new Verdict.Open()
                 : unanimous(reported);
+    }
+
+    /** Only a read finds out whether the transaction that holds a lock has committed. */
+    private static boolean isLocked(Map<Member, Optional<Summary>> reported) {
+        return reported.values().stream().anyMatch(row -> row.isPresent() && row.get().header().lock() != null);
     }
 
     /** No member has a record of the current epoch. If all hold the same value, or none, every quorum finds that. */

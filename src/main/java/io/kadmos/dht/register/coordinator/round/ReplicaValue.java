@@ -8,6 +8,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
@@ -50,9 +51,17 @@ public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
 
     /** The version of the value at a moment; empty for nothing, for a tombstone and for an expired value. */
     public Optional<Version> version(TrustedTime now) {
-        return header == null || header.tombstone() || header.isExpiredAt(now)
+        return header == null || header.unlocked().tombstone() || header.isExpiredAt(now)
                 ? Optional.empty()
                 : Optional.of(header.version());
+    }
+
+    /**
+     * Whether clients may be told the version of this record once it is chosen. An expiry counts only after its
+     * tombstone is accepted (protocol.md G5), and the transaction that holds a lock may already have committed.
+     */
+    public boolean showsVersionAt(TrustedTime now) {
+        return lock() == null && !isExpiredAt(now);
     }
 
     /** Whether the value has expired and no tombstone has replaced it yet. */
@@ -79,9 +88,19 @@ public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
         return header == null ? WriteHistory.beginningIn(epoch) : header.history();
     }
 
-    /** The result for a client. Throws if the body was omitted. */
+    /** The lock of a transaction, if the record has one. */
+    public @Nullable TransactionLock lock() {
+        return header == null ? null : header.lock();
+    }
+
+    /** The state that the key has under its lock, if it has one. */
+    public ReplicaValue unlocked() {
+        return header == null || header.lock() == null ? this : new ReplicaValue(header.unlocked(), body);
+    }
+
+    /** The result for a client, whatever lock the key has. Throws if the body was omitted. */
     public Read read() {
-        if (header == null || header.tombstone()) {
+        if (header == null || header.unlocked().tombstone()) {
             return new Read(Optional.empty());
         }
         if (body == null) {

@@ -91,7 +91,7 @@ public final class RoundLog implements RoundTrace {
         return switch (response) {
             case Response.Current(var header, _) -> header == null
                     ? "nothing"
-                    : header.tombstone()
+                    : header.unlocked().tombstone()
                             ? "tombstone"
                             : "value";
             case Response.Promised _ -> "promised";

@@ -16,7 +16,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * @param chosen a write that is in a quorum's history, and so may be given an idempotency record
  * @param written a write whose idempotency record is stored on a quorum
  */
-record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Nullable OpId chosen,
+public record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Nullable OpId chosen,
         @Nullable OpId written) {
 
     static final KnownIdempotencyRecords NONE = new KnownIdempotencyRecords(null, null, null, null);

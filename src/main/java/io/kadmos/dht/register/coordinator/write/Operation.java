@@ -1,9 +1,11 @@
 package io.kadmos.dht.register.coordinator.write;
 
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
@@ -14,7 +16,8 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * One operation on a register, over all its rounds. It decides what a round proposes, given the newest record among the
  * promises of a quorum (protocol.md R7). Event loop only.
  */
-public sealed interface Operation permits IdentityRound, SettlingRound, DiscardCorruptRows, Write {
+public sealed interface Operation permits IdentityRound, SettlingRound, DiscardCorruptRows, Write, LockRound,
+ UnlockRound {
 
     /** Decides what a round proposes at its ballot. */
     Decision decide(Promises promises, Ballot ballot, TrustedTime now);
@@ -29,11 +32,31 @@ public sealed interface Operation permits IdentityRound, SettlingRound, DiscardC
         return false;
     }
 
+    /** Whether a member whose disk is above its high watermark should be among the first that are asked. */
+    default boolean needsFreeSpace() {
+        return false;
+    }
+
+    /** Records what a round has learned about an idempotency record, after the operation has asked for that. */
+    default void learn(UnaryOperator<KnownIdempotencyRecords> what) {
+        throw new IllegalStateException("the operation has not asked for an idempotency record");
+    }
+
     /** The result of the operation. */
     sealed interface Result {
 
         /** The register holds this, and a quorum has accepted it at the ballot of the round. */
         record Kept(ReplicaValue held) implements Result {}
+
+        /**
+         * The key has the lock that the operation asked for.
+         *
+         * @param isFull whether the disk of a member is above its high watermark
+         */
+        record Locked(ReplicaValue held, boolean isFull) implements Result {}
+
+        /** The operation must wait until another transaction's lock is gone, and then run again (protocol.md X4). */
+        record Blocked(TransactionLock lock) implements Result {}
 
         /** The mutation is applied. */
         record Done(Applied applied) implements Result {}

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent.Discard;
@@ -180,11 +179,6 @@ public final class ProposalRun {
         }).start();
     }
 
-    /** Only a write has steps that concern idempotency records. */
-    private void learn(UnaryOperator<KnownIdempotencyRecords> update) {
-        ((Write) operation).learn(update);
-    }
-
     /** Leaves time for the last round, so that the client gets the full disk as the cause, and no timeout. */
     private void awaitSpace() {
         if (gateway.members().space().isBeingFreed() && deadline.share(3).compareTo(SPACE_PAUSE) > 0) {
@@ -231,7 +225,7 @@ public final class ProposalRun {
             this.ballot = new Ballot(configuration.epoch(), gateway.tick(), gateway.proposer());
             this.proposal = new Proposal(operation, configuration, ballot);
             Prepare request = new Prepare(where, key, ballot, bodies);
-            this.members = operation instanceof Write write && write.needsFreeSpace()
+            this.members = operation.needsFreeSpace()
                     ? gateway.members().fullFirst(configuration)
                     : gateway.members().fastestFirst(configuration);
             this.configurationPoller = new ConfigurationPoller(gateway, where, this::moved);
@@ -323,8 +317,7 @@ public final class ProposalRun {
             isLarge = !Bodies.IF_SMALL.carries(record.body().value().length());
             ReplicaValue wanted = new ReplicaValue(record.header(), null);
             TrustedTime now = gateway.trustedTime();
-            // An expiry is reported only after its tombstone is accepted (protocol.md G5).
-            seen = wanted.isExpiredAt(now) ? null : new Seen(wanted.version(now), gateway.loop().uptime());
+            seen = wanted.showsVersionAt(now) ? new Seen(wanted.version(now), gateway.loop().uptime()) : null;
             Accept request = new Accept(where, key, record);
             new Gather<CallResult>(configuration.members(),
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
@@ -354,7 +347,7 @@ public final class ProposalRun {
                 case Step.CheckGuard(var guard) -> checkGuard(guard);
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);
-                    learn(known -> known.withChosen(op));
+                    operation.learn(known -> known.withChosen(op));
                     attempt();
                 }
                 case Step.Done(var result, var durable) -> succeed(result, durable);
@@ -424,7 +417,7 @@ public final class ProposalRun {
                 BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
             switch (reply) {
                 case IdempotencyRecords.Resolution.Known(var held) when !deadline.hasPassed() -> {
-                    learn(known -> update.apply(held, known));
+                    operation.learn(known -> update.apply(held, known));
                     execute(decide(() -> proposal.proceed(gateway.trustedTime())));
                 }
                 case IdempotencyRecords.Resolution.Known _ -> {

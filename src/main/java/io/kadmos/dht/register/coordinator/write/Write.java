@@ -108,7 +108,8 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /** Whether a full disk rejects the write. A manifest is exempt, because its chunks are already stored. */
-    boolean needsFreeSpace() {
+    @Override
+    public boolean needsFreeSpace() {
         return mutation.needsFreeSpace() && guard == null && !isSent();
     }
 
@@ -152,8 +153,8 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         return fenceStep;
     }
 
-    /** Records what a round has learned about an idempotency record. */
-    void learn(UnaryOperator<KnownIdempotencyRecords> what) {
+    @Override
+    public void learn(UnaryOperator<KnownIdempotencyRecords> what) {
         idempotencyRecords = what.apply(idempotencyRecords);
     }
 
@@ -233,6 +234,9 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
                     ? OutcomeUnknown.Cause.RECONFIGURED
                     : OutcomeUnknown.Cause.OVERTAKEN;
             return new Decision.Untraceable();
+        }
+        if (current.lock() != null) {
+            return new Decision.Resolution(new Result.Blocked(current.lock()));
         }
         Optional<Version> there = current.version(now);
         if (!mutation.conditions().hold(there)) {

@@ -1,0 +1,35 @@
+package io.kadmos.dht.register.coordinator;
+
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.TransactionLock;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+
+/** What an operation does when it meets the lock of a transaction (protocol.md X4). Event loop only. */
+public interface LockHandler {
+
+    /** How the encounter ended. */
+    sealed interface Ending {
+
+        /** The transaction was still undecided, so the value under its lock was current. */
+        record Undecided() implements Ending {}
+
+        /** The lock is gone, and the operation must start again. */
+        record Removed() implements Ending {}
+
+        /** The operation cannot pass the lock. */
+        record Failed(NotApplied.Reason reason) implements Ending {}
+    }
+
+    /** Removes the lock if its transaction has been decided, and does not wait otherwise. */
+    void inspect(Key key, TransactionLock lock, Deadline deadline, Consumer<Ending> done);
+
+    /**
+     * Removes the lock. If its transaction is undecided, this waits briefly, and then aborts the transaction.
+     *
+     * @param priority the HLC timestamp at which the operation began; it does not wait for a younger transaction
+     */
+    void remove(Key key, TransactionLock lock, long priority, Deadline deadline, Consumer<Ending> done);
+}

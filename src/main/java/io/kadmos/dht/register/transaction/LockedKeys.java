@@ -1,0 +1,214 @@
+package io.kadmos.dht.register.transaction;
+
+import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
+import io.kadmos.dht.register.transaction.Transaction.Comparison;
+import io.kadmos.dht.register.transaction.Transaction.Step;
+import io.kadmos.dht.register.transaction.TransactionOutcome.TooLarge;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
+import io.kadmos.dht.register.transaction.TransactionOutcome.FailedComparison;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.RangePage.Found;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.TransactionKeys;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.CommittedWrite;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+
+/**
+ * The state of the keys that one attempt of a transaction has locked, and what the transaction makes of it. It keeps
+ * only the values that a get can return within the limits. Pure.
+ */
+final class LockedKeys {
+
+    /** Retries must be recognized for ten minutes. The rest is a margin for the clocks. */
+    private static final Duration RESULT_TTL = Duration.ofMinutes(11);
+
+    private final Transaction transaction;
+    private final Map<Key, RecordHeader> headers = new HashMap<>();
+    private final Map<Key, Found> values = new HashMap<>();
+    private final Map<Key, Body> bodies = new HashMap<>();
+    private final Set<Key> onFullDisks = new HashSet<>();
+    /** The bytes that are kept for the gets of {@code then} and of {@code otherwise}. */
+    private final int[] keptBytes = new int[2];
+
+    LockedKeys(Transaction transaction) {
+        this.transaction = transaction;
+    }
+
+    /** What the transaction will do if it commits, or why it cannot. */
+    sealed interface Plan {}
+
+    /** The writes and the results. */
+    record Ready(SequencedMap<Key, Optional<CommittedWrite>> keys, Committed outcome) implements Plan {
+
+        boolean writes() {
+            return keys.values().stream().anyMatch(Optional::isPresent);
+        }
+    }
+
+    /** The transaction must end with this outcome. */
+    record Impossible(TransactionOutcome outcome) implements Plan {}
+
+    /** The keys to lock, with the most that may happen to each. */
+    static SequencedMap<Key, Intent> intents(Transaction transaction) {
+        SequencedMap<Key, Intent> intents = new LinkedHashMap<>();
+        transaction.keys().forEach(key -> intents.put(key, Intent.READ));
+        transaction.steps().filter(Step.Delete.class::isInstance).forEach(step -> intents.put(step.key(), Intent.DELETE));
+        transaction.steps().filter(Step.Put.class::isInstance).forEach(step -> intents.put(step.key(), Intent.PUT));
+        if (transaction.retry() != null) {
+            intents.put(TransactionKeys.ofResult(transaction.retry()), Intent.PUT);
+        }
+        return intents;
+    }
+
+    /** Records a key that is now locked. */
+    void add(Key key, ReplicaValue locked, boolean isFull) {
+        headers.put(key, Objects.requireNonNull(locked.header()));
+        if (isFull) {
+            onFullDisks.add(key);
+        }
+        locked.read().value().ifPresent(value -> {
+            Found found = Found.of(key, value);
+            values.put(key, found);
+            boolean isForThen = keep(found, transaction.then(), 0);
+            boolean isForOtherwise = keep(found, transaction.otherwise(), 1);
+            if (key.isInternal() || isForThen || isForOtherwise) {
+                bodies.put(key, value.body());
+            }
+        });
+    }
+
+    private boolean keep(Found found, List<Step> steps, int list) {
+        if (found.bytes() > Transaction.MAX_VALUE_BYTES || !readsBeforeWriting(steps, found.key())) {
+            return false;
+        }
+        keptBytes[list] += found.bytes();
+        return keptBytes[list] <= Transaction.MAX_BYTES;
+    }
+
+    private static boolean readsBeforeWriting(List<Step> steps, Key key) {
+        return steps.stream().filter(step -> step.key().equals(key)).findFirst().orElse(null) instanceof Step.Get;
+    }
+
+    /** The result of an earlier request with the transaction's retry ID. */
+    Optional<Committed> earlierOutcome() {
+        return Optional.ofNullable(transaction.retry()).map(TransactionKeys::ofResult).map(bodies::get)
+                .map(TransactionCodec::readResult);
+    }
+
+    List<FailedComparison> failedComparisons() {
+        List<FailedComparison> failed = new ArrayList<>();
+        for (int i = 0; i < transaction.comparisons().size(); i++) {
+            Comparison comparison = transaction.comparisons().get(i);
+            Optional<Version> current = Optional.ofNullable(values.get(comparison.key())).map(Found::version);
+            if (!comparison.conditions().hold(current)) {
+                failed.add(new FailedComparison(i, comparison.key(), current));
+            }
+        }
+        return failed;
+    }
+
+    /** The list that the comparisons select. */
+    Review.Draft draft() {
+        boolean isThen = failedComparisons().isEmpty();
+        return new Review.Draft(isThen, isThen ? transaction.then() : transaction.otherwise(), Map.copyOf(values));
+    }
+
+    /** Runs the steps that the review has approved, with the version and the time of the commit. */
+    Plan plan(List<Step> steps, Version version, Optional<Instant> now) {
+        if (steps.stream().anyMatch(step -> step instanceof Step.Put && onFullDisks.contains(step.key()))) {
+            return new Impossible(new Aborted(NotApplied.Reason.STORAGE_FULL));
+        }
+        if (now.isEmpty() && (transaction.retry() != null
+                || steps.stream().anyMatch(step -> step instanceof Step.Put put && put.timeToLive() != null))) {
+            return new Impossible(new Aborted(NotApplied.Reason.CLOCK_SKEW));
+        }
+        SequencedMap<Key, Optional<CommittedWrite>> keys = new LinkedHashMap<>();
+        intents(transaction).keySet().forEach(key -> keys.put(key, Optional.empty()));
+        List<FailedComparison> failed = failedComparisons();
+        List<Result> results = new ArrayList<>();
+        int bytes = transaction.bytes();
+        for (Step step : steps) {
+            CommittedWrite earlier = keys.getOrDefault(step.key(), Optional.empty()).orElse(null);
+            if (step instanceof Step.Get) {
+                int length = length(step.key(), earlier);
+                bytes += length;
+                if (length > Transaction.MAX_VALUE_BYTES || bytes > Transaction.MAX_BYTES
+                        || (earlier == null && values.containsKey(step.key()) && !bodies.containsKey(step.key()))) {
+                    return new Impossible(new TooLarge(failed.isEmpty(), results.size(), length));
+                }
+            }
+            results.add(run(step, earlier, version, now, keys));
+        }
+        Committed outcome = new Committed(failed, results, false);
+        if (transaction.retry() != null) {
+            keys.put(TransactionKeys.ofResult(transaction.retry()), Optional.of(new CommittedWrite(version,
+                    TransactionCodec.ofResult(outcome), now.orElseThrow().plus(RESULT_TTL).toEpochMilli())));
+        }
+        return new Ready(keys, outcome);
+    }
+
+    private int length(Key key, @Nullable CommittedWrite earlier) {
+        if (earlier != null) {
+            return earlier.body() == null ? 0 : earlier.body().value().length();
+        }
+        return Optional.ofNullable(values.get(key)).map(Found::bytes).orElse(0);
+    }
+
+    private Result run(Step step, @Nullable CommittedWrite earlier, Version version, Optional<Instant> now,
+            Map<Key, Optional<CommittedWrite>> writes) {
+        Key key = step.key();
+        RecordHeader header = Objects.requireNonNull(headers.get(key));
+        return switch (step) {
+            case Step.Get _ -> new Result.Got(key, earlier == null
+                    ? Optional.ofNullable(values.get(key)).map(found -> new Read.Value(found.version(),
+                            Objects.requireNonNull(bodies.get(key)), found.expiresAt()))
+                    : Optional.ofNullable(earlier.body())
+                            .map(body -> new Read.Value(version, body, earlier.effectOn(header).expiresAt())));
+            case Step.Put put -> {
+                CommittedWrite write = new CommittedWrite(version, put.body(), expiry(put, header, now));
+                writes.put(key, Optional.of(write));
+                yield new Result.Stored(key, write.effectOn(header));
+            }
+            case Step.Delete _ -> {
+                CommittedWrite write = new CommittedWrite(version, null, RecordHeader.NEVER);
+                writes.put(key, Optional.of(write));
+                yield new Result.Deleted(key, write.effectOn(header));
+            }
+            case Step.Keep(_, var body) -> {
+                bodies.put(key, body);
+                Found found = Objects.requireNonNull(values.get(key));
+                yield new Result.Stored(key,
+                        new Applied(found.version(), false, found.expiresAt(), OptionalLong.empty(), null));
+            }
+        };
+    }
+
+    private long expiry(Step.Put put, RecordHeader before, Optional<Instant> now) {
+        if (put.keepsExpiry() && values.containsKey(put.key())) {
+            return before.expiresAtMillis();
+        }
+        return put.timeToLive() == null ? RecordHeader.NEVER : now.orElseThrow().plus(put.timeToLive()).toEpochMilli();
+    }
+}
