@@ -17,6 +17,7 @@ import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.event.NodeEvent.Direction;
 import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.event.NodeEvent.DropReason;
+import io.kadmos.dht.event.NodeEvent.EarlyEnd;
 import io.kadmos.dht.event.NodeEvent.Phase;
 import io.kadmos.dht.event.NodeEvent.ReconfigurationReason;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
@@ -35,6 +36,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     private final MeterRegistry registry;
     private final MeterTable<Direction, Counter> datagrams;
     private final MeterTable<DropReason, Counter> dropped;
+    private final MeterTable<EarlyEnd, Counter> earlyAccepts;
     private final MeterTable<AbortCause, Counter> aborts;
     private final MeterGrid<Phase, RoundEnd, Counter> rounds;
     private final MeterGrid<ReconfigurationReason, ChangeEnd, Counter> changed;
@@ -76,6 +78,8 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 "Dropped datagrams", "reason", Words.of(reason)));
         rounds = new MeterGrid<>(Phase.class, RoundEnd.class, (phase, end) -> counter("kadmos.paxos.rounds",
                 "Paxos rounds of key operations", "phase", Words.of(phase), "outcome", Words.of(end)));
+        earlyAccepts = new MeterTable<>(EarlyEnd.class, end -> counter("kadmos.early.writes",
+                "Writes that tried to finish in one round trip", "outcome", Words.of(end)));
         aborts = new MeterTable<>(AbortCause.class, cause -> counter("kadmos.transaction.aborts",
                 "Attempts of transactions that this node aborted because they held a lock", "cause", Words.of(cause)));
         changed = new MeterGrid<>(ReconfigurationReason.class, ChangeEnd.class, (reason, end) -> counter(
@@ -132,6 +136,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 lookupHops.record(hops);
             }
             case NodeEvent.TransactionAborted(var cause) -> aborts.of(cause).increment();
+            case NodeEvent.EarlyAcceptEnded(var end) -> earlyAccepts.of(end).increment();
             case NodeEvent.RoundEnded(var phase, var end) -> rounds.of(phase, end).increment();
             case NodeEvent.CorruptionFound _ -> corruptRecords.increment();
             case NodeEvent.ValueDiscarded(_, var by) -> discardedValues.of(by).increment();

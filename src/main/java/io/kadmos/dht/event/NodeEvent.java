@@ -63,6 +63,9 @@ public sealed interface NodeEvent {
     /** A round of an operation on a key ended at this gateway (protocol.md §4). */
     record RoundEnded(Phase phase, RoundEnd end) implements NodeEvent {}
 
+    /** An operation of this gateway that sent an early ACCEPT has ended (protocol.md R27). */
+    record EarlyAcceptEnded(EarlyEnd end) implements NodeEvent {}
+
     /** This gateway aborted an attempt of a transaction that it does not run itself (protocol.md X4, X6). */
     record TransactionAborted(AbortCause cause) implements NodeEvent {}
 
@@ -158,6 +161,16 @@ public sealed interface NodeEvent {
         TOMBSTONES,
         /** Another proposer started a reconfiguration and did not finish it. */
         UNDECIDED
+    }
+
+    /** What became of an early ACCEPT. */
+    enum EarlyEnd {
+        /** It saved a round trip. */
+        ACCEPTED,
+        /** The operation needed the usual second phase, or further rounds. */
+        FALLBACK,
+        /** It is the only reason why the outcome of the write is unknown. */
+        UNKNOWN
     }
 
     /** Why a gateway aborted a transaction. */

@@ -190,6 +190,21 @@ public sealed interface Request extends Message {
     }
 
     /**
+     * An early ACCEPT, which follows its PREPARE without waiting for the response (protocol.md R27). The member accepts
+     * the record only if it has promised the record's ballot, and holds nothing newer than the basis. Response:
+     * {@link Response.Accepted} or a {@link Response.Refusal}.
+     *
+     * @param basis the accepted ballot of the record from which this one is derived
+     */
+    record AcceptIf(SlotEpoch where, Key key, Ballot basis, StoredRecord record) implements KeyRequest {
+
+        @Override
+        public long reading() {
+            return record.accepted().hlc();
+        }
+    }
+
+    /**
      * Sent by repair to find the slots whose contents at another member differ from these digests. Response:
      * {@link Response.DifferingSlots}.
      */

@@ -60,6 +60,8 @@ final class RequestCodec {
             case Query(var where, var key, var bodies) -> out.where(where).key(key).choice(Writer.BODIES, bodies);
             case Prepare(var where, var key, var ballot, var bodies) ->
                 out.where(where).key(key).ballot(ballot).choice(Writer.BODIES, bodies);
+            case Request.AcceptIf(var where, var key, var basis, var stored) ->
+ out.where(where).key(key).ballot(basis).stored(stored);
             case Accept(var where, var key, var stored) -> out.where(where).key(key).stored(stored);
             case CompareSlots(var digests) -> out.list(digests, RequestCodec::writeDigest);
             case ListRows(var where, var after) -> out.where(where).optional(after, Writer::key);
@@ -104,6 +106,7 @@ final class RequestCodec {
             case OFFER_BOOTSTRAP_RECORD -> new OfferBootstrapRecord(in.disk(), in.bootstrapRecord());
             case QUERY -> new Query(in.where(), in.key(), in.choice(Writer.BODIES));
             case PREPARE -> new Prepare(in.where(), in.key(), in.ballot(), in.choice(Writer.BODIES));
+            case ACCEPT_IF -> new Request.AcceptIf(in.where(), in.key(), in.ballot(), in.stored());
             case ACCEPT -> new Accept(in.where(), in.key(), in.stored());
             case COMPARE_SLOTS -> new CompareSlots(in.list(CompareSlots.MAX_SLOTS, RequestCodec::readDigest));
             case LIST_ROWS -> new ListRows(in.where(), in.optional(Reader::key));

@@ -45,7 +45,8 @@ public enum RequestType {
     REPORT_STORAGE(0x20, "report-storage"),
     CHECK_UPLOADS(0x21, "check-uploads"),
     REPORT_USAGE(0x22, "report-usage"),
-    REPORT_READS(0x23, "report-reads");
+    REPORT_READS(0x23, "report-reads"),
+    ACCEPT_IF(0x24, "accept-if");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -87,6 +88,7 @@ public enum RequestType {
             case Request.ReportUsage _ -> REPORT_USAGE;
             case Request.ReportReads _ -> REPORT_READS;
             case Request.Accept _ -> ACCEPT;
+            case Request.AcceptIf _ -> ACCEPT_IF;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;
             case Request.PrepareReconfiguration _ -> PREPARE_RECONFIGURATION;

@@ -413,6 +413,9 @@ public sealed interface Response extends Message {
     /** The reason why a replica rejected a request. The request changed nothing at the replica. */
     sealed interface Refusal extends Response {}
 
+    /** The condition of a {@link Request.AcceptIf} does not hold. An ordinary ACCEPT may still succeed. */
+    record Declined() implements Refusal {}
+
     /**
      * The replica promised a higher ballot (protocol.md R2).
      *

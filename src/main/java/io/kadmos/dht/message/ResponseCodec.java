@@ -91,7 +91,7 @@ final class ResponseCodec {
             case Response.Usage(var report) -> out.usage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
             case View view -> writeView(view, out);
-            case Accepted(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
+            case Accepted(), Response.Declined(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
                 // These have no fields.
             }
             case NotActive(), Corrupt(), Busy(), Unsupported() -> {
@@ -133,6 +133,7 @@ final class ResponseCodec {
             case DISK_SEEN -> new DiskSeen(in.u64());
             case ROUTING_TABLE -> new RoutingTable(RoutingReportCodec.read(in));
             case SURVEYED -> new Surveyed(in.list(Request.MAX_BATCH, ResponseCodec::readSurvey));
+            case DECLINED -> new Response.Declined();
             case ROUND_ENDED -> new RoundEnded();
             case STORAGE -> new Storage(in.storage());
             case USAGE -> new Response.Usage(in.usage());

@@ -50,7 +50,8 @@ public enum ResponseType {
     NOT_ACTIVE(0xe2, "not-active"),
     CORRUPT(0xe3, "damaged"),
     BUSY(0xe5, "busy"),
-    UNSUPPORTED(0xe6, "unsupported");
+    UNSUPPORTED(0xe6, "unsupported"),
+    DECLINED(0xe7, "declined");
     // @formatter:on
 
     private static final Map<Integer, ResponseType> BY_CODE = Arrays.stream(values())
@@ -103,6 +104,7 @@ public enum ResponseType {
             case Response.RoutingTable _ -> ROUTING_TABLE;
             case Response.Surveyed _ -> SURVEYED;
             case Response.RoundEnded _ -> ROUND_ENDED;
+            case Response.Declined _ -> DECLINED;
             case Response.Storage _ -> STORAGE;
             case Response.Downloading _ -> DOWNLOADING;
             case Response.Usage _ -> USAGE;

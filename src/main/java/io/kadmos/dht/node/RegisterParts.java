@@ -6,6 +6,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
@@ -97,6 +98,8 @@ final class RegisterParts {
         locks = new LockResolver(client);
         abandoned = new AbandonedTransactions(replica, client, locks);
         client.handleLocksWith(locks);
+        client.acceptEarlyAt(peer -> membership.peer(peer) // both came with version 0.5.0
+                .filter(known -> known.profile().supported().contains(Feature.TRANSACTIONS)).isPresent());
         rows.onCorruption(corruptionRepair::found);
         members.use(storage);
         client.throttleExpiringWritesWhile(sweeper::isBehind);

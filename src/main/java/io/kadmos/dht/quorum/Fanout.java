@@ -41,11 +41,22 @@ public final class Fanout {
 
     /** Sends the first wave now, and the second wave after this delay at the latest. */
     public void start(int firstWave, EventLoop loop, Duration delay) {
+        hedge.cancel();
         hedge = loop.schedule(delay, () -> {
             overdue.run();
             widen();
         });
         ask(firstWave);
+    }
+
+    /**
+     * Sends the request to the first member alone. The caller must {@link #start} when that member has responded.
+     *
+     * @param late runs instead if the member takes longer than the patience
+     */
+    public void askFirst(EventLoop loop, Duration patience, Runnable late) {
+        hedge = loop.schedule(patience, late);
+        ask(1);
     }
 
     /** The members that the request was sent to. */

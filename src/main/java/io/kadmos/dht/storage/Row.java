@@ -29,6 +29,8 @@ public final class Row {
     private Ballot promised;
     /** The uptime of the latest promise, while competing proposers wait for its round to finish. */
     private @Nullable Duration awaitedSince;
+    /** Whether every response to the PREPARE of the promised ballot has left an early ACCEPT possible. */
+    private boolean allowsEarlyAccept;
     private boolean corrupt;
     /** The row on the disk, if that is intact but its separate value was skipped or is corrupt. */
     private StoredRow.@Nullable Separate withoutValue;
@@ -89,7 +91,18 @@ public final class Row {
      */
     public void promise(Ballot ballot) {
         checkPromise(ballot);
+        allowsEarlyAccept |= promised(ballot.epoch()).isBelow(ballot);
         promised = ballot;
+    }
+
+    /** Whether an early ACCEPT at this ballot may follow the promise (protocol.md R27). Eviction makes it false. */
+    public boolean allowsEarlyAccept(Ballot ballot) {
+        return allowsEarlyAccept && promised(ballot.epoch()).equals(ballot);
+    }
+
+    /** Rules out an early ACCEPT at the promised ballot, even if its PREPARE is repeated. */
+    public void forbidEarlyAccept() {
+        allowsEarlyAccept = false;
     }
 
     /** The promise is never below the accepted ballot, so this check keeps both from decreasing. */

@@ -182,7 +182,7 @@ class ExtremeNumbersTest {
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(members.getFirst().disk(), new DiskId(1, 2), 5),
                 new Request.AskRoutingTable(), new Request.SurveySlots(SLOT),
-                new Request.EndRound(WHERE, KEY, ballot),
+                new Request.AcceptIf(WHERE, KEY, ballot, record), new Request.EndRound(WHERE, KEY, ballot),
                 new Request.VerifyRow(WHERE, KEY),
                 new Request.ReportStorage(new StorageReport(3, 2, 1)),
                 new Request.ReportUsage(new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false)),

@@ -55,6 +55,7 @@ import io.kadmos.dht.register.coordinator.round.RoundCount;
 import io.kadmos.dht.register.coordinator.round.RoundLog;
 import io.kadmos.dht.register.coordinator.write.CommitGuard;
 import io.kadmos.dht.register.coordinator.write.DiscardCorruptRows;
+import io.kadmos.dht.register.coordinator.write.EarlyWrites;
 import io.kadmos.dht.register.coordinator.write.IdentityRound;
 import io.kadmos.dht.register.coordinator.write.JointUpdate;
 import io.kadmos.dht.register.coordinator.write.KeyQueues;
@@ -99,6 +100,7 @@ public final class RegisterClient {
     private BooleanSupplier isExpiryBehind = () -> false;
     private final BooleanSupplier isRestored;
     private @Nullable LockHandler locks;
+    private EarlyWrites earlyWrites = new EarlyWrites(_ -> false);
     /** The latest batch of updates for each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
 
@@ -122,6 +124,11 @@ public final class RegisterClient {
     /** Limits the number of concurrent writes with a TTL while a condition holds (protocol.md S3). */
     public void throttleExpiringWritesWhile(BooleanSupplier isBehind) {
         isExpiryBehind = isBehind;
+    }
+
+    /** Lets writes send early ACCEPTs to the nodes whose version understands them (protocol.md R27). */
+    public void acceptEarlyAt(Predicate<Id> understandsAcceptIf) {
+        earlyWrites = new EarlyWrites(understandsAcceptIf);
     }
 
     /** Sets what handles the locks of transactions, which itself needs this gateway. */
@@ -364,7 +371,7 @@ public final class RegisterClient {
                 queues.leave(key, ending);
             }
         });
-        if (!queues.enter(key, deadline, new KeyQueues.Turn(operation, run::start, done))) {
+        if (!queues.enter(key, deadline, new KeyQueues.Turn(operation, () -> run.start(earlyWrites), done))) {
             done.accept(new Ending.NothingDone(Reason.OVERLOADED));
         }
     }

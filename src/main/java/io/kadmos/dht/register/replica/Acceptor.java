@@ -50,6 +50,18 @@ final class Acceptor {
         return takes(row, ballot) ? new Verdict.Grant() : preempted(row, ballot);
     }
 
+    /**
+     * Whether an early ACCEPT may be treated like an ordinary one. This replica and the one that returned the basis then
+     * form a quorum whose promises have no newer record (protocol.md R27).
+     */
+    static boolean admitsEarly(Row row, Ballot basis, Ballot ballot) {
+        if (row.isCorrupt()) {
+            return false;
+        }
+        Ballot accepted = row.record().map(StoredRecord::accepted).orElseGet(() -> Ballot.absentIn(ballot.epoch()));
+        return accepted.equals(ballot) || (row.allowsEarlyAccept(ballot) && !basis.isBelow(accepted));
+    }
+
     private static boolean takes(Row row, Ballot ballot) {
         return !ballot.isBelow(row.promised(ballot.epoch()));
     }

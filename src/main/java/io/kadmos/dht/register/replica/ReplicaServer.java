@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.AcceptIf;
 import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.KeyRequest;
 import io.kadmos.dht.message.Request.Prepare;
@@ -65,6 +67,7 @@ public final class ReplicaServer {
         server.on(Query.class, (query, caller, reply) -> query(query, reply));
         server.on(Prepare.class, (prepare, caller, reply) -> prepare(prepare, reply));
         server.on(Accept.class, (accept, caller, reply) -> accept(accept, reply));
+        server.on(AcceptIf.class, (early, caller, reply) -> acceptIf(early, reply));
         server.on(VerifyRow.class, (verify, caller, reply) -> verify(verify, reply));
         server.on(EndRound.class, (end, caller, reply) -> withRow(end, reply, row -> {
             turns.abandon(row, end.ballot());
@@ -119,7 +122,11 @@ public final class ReplicaServer {
                     turns.begin(row);
                     StoredRecord record = row.record().orElse(null);
                     Body body = row.isValueSkipped() ? null : body(record, prepare.bodies());
-                    row.whenDurable(() -> reply.accept(new Response.Promised(header(record), body, isFullFor(row))));
+                    boolean isFull = isFullFor(row);
+                    if (isFull) {
+                        row.forbidEarlyAccept();
+                    }
+                    row.whenDurable(() -> reply.accept(new Response.Promised(header(record), body, isFull)));
                 }
             }
         }));
@@ -135,6 +142,15 @@ public final class ReplicaServer {
     }
 
     void accept(Accept accept, Consumer<Response> reply) {
+        accept(accept, _ -> true, reply);
+    }
+
+    void acceptIf(AcceptIf early, Consumer<Response> reply) {
+        accept(new Accept(early.where(), early.key(), early.record()),
+                row -> Acceptor.admitsEarly(row, early.basis(), early.record().accepted()), reply);
+    }
+
+    private void accept(Accept accept, Predicate<Row> isAdmitted, Consumer<Response> reply) {
         StoredRecord record = accept.record();
         if (record.accepted().epoch() != accept.where().epoch()) {
             reply.accept(new Response.NotActive());
@@ -146,7 +162,7 @@ public final class ReplicaServer {
         }
         ceiling.cover(record.accepted().hlc(), () -> withRow(accept, reply, row -> {
             Runnable accepted = () -> reply.accept(new Response.Accepted());
-            switch (Acceptor.accept(row, record)) {
+            switch (isAdmitted.test(row) ? Acceptor.accept(row, record) : new Verdict.Refuse(new Response.Declined())) {
                 case Verdict.Refuse(var refusal) -> reply.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
                 case Verdict.Grant() when !rows.hasSpaceFor(row, record) -> reply.accept(new Response.Busy());

@@ -99,6 +99,16 @@ public final class PreferredMembers {
                 || understandsEndRound.test(member.node()));
     }
 
+    /** Whether a round trip to the first member is short compared with one to the second, which responds in time. */
+    public boolean isNearAndFar(Member near, Member far) {
+        return rank(near.node()) < rank(far.node()) && rank(far.node()) < OVERDUE;
+    }
+
+    /** The smoothed round-trip time to a member. */
+    public Duration expectedRoundTrip(Member member) {
+        return rpc.expectedRoundTrip(member.node());
+    }
+
     /** Whether a member is likely to respond. */
     public boolean isLikelyToRespond(Member member) {
         return rank(member.node()) < SUSPECTED;

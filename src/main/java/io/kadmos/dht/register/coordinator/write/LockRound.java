@@ -55,6 +55,11 @@ public final class LockRound implements Operation {
     }
 
     @Override
+    public boolean wantsEarlyAccept() {
+        return true;
+    }
+
+    @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
         ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
         TransactionLock lock = current.lock();

@@ -37,6 +37,23 @@ public sealed interface Operation permits IdentityRound, SettlingRound, DiscardC
         return false;
     }
 
+    /** Whether a round may try to save a round trip with an early ACCEPT (protocol.md R27). */
+    default boolean wantsEarlyAccept() {
+        return false;
+    }
+
+    /**
+     * The record to send in an early ACCEPT, given the first promise; empty if the operation needs a quorum to decide.
+     * One promise does not show that a record is chosen.
+     */
+    default Optional<Decision.Propose> decideEarly(Promises first, Ballot ballot, TrustedTime now) {
+        return decide(first, ballot, now) instanceof Decision.Propose proposal
+                && !(proposal.result() instanceof Result.Chosen) ? Optional.of(proposal) : Optional.empty();
+    }
+
+    /** Learns that no member has accepted the record of an early ACCEPT, or ever will. */
+    default void withdrawEarlyAccept() {}
+
     /** Records what a round has learned about an idempotency record, after the operation has asked for that. */
     default void learn(UnaryOperator<KnownIdempotencyRecords> what) {
         throw new IllegalStateException("the operation has not asked for an idempotency record");

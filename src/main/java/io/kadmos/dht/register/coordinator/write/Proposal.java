@@ -14,6 +14,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -41,6 +42,8 @@ final class Proposal {
     /** What the quorum of the first phase promised. */
     private @Nullable Promises promises;
     private @Nullable Result proposed;
+    /** Null unless an early ACCEPT was sent and has not been withdrawn. */
+    private @Nullable EarlyAccept early;
 
     Proposal(Operation operation, Configuration configuration, Ballot ballot) {
         this.operation = operation;
@@ -76,6 +79,12 @@ final class Proposal {
         /** The round was preempted: no quorum is possible at this ballot. Holds the highest ballot promised instead. */
         record Preempted(Ballot by) implements Step {}
 
+        /** The far member should be asked to accept a record although only the near one has promised. */
+        record AcceptEarly(EarlyAccept early) implements Step {}
+
+        /** The early ACCEPT is outdated and cannot be withdrawn: run another round at once. */
+        record Restart() implements Step {}
+
         /** No quorum is possible, and no member returned a higher ballot. */
         record NoQuorum() implements Step {}
 
@@ -109,7 +118,9 @@ final class Proposal {
         return switch (response) {
             case Response.Promised(var header, var body, var isFull) -> {
                 full |= isFull;
-                yield promised(member, List.of(new ReplicaValue(header, body)), now);
+                yield early == null
+                        ? promised(member, List.of(new ReplicaValue(header, body)), now)
+                        : promisedAfter(early, member, new ReplicaValue(header, body), isFull, now);
             }
             case Response.Corrupt() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
             default -> refusal(member, response);
@@ -127,6 +138,59 @@ final class Proposal {
         }
         promises = new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full);
         return propose(promises, now);
+    }
+
+    /** Builds a record on the only response so far, if that is a promise and the record is small (protocol.md R27). */
+    Step proposeEarly(Member far, int keyBytes, TrustedTime now) {
+        if (promised.size() != 1 || full) {
+            return new Step.Wait();
+        }
+        Decision.Propose proposal = operation.decideEarly(new Promises(promised, false), ballot, now).orElse(null);
+        if (proposal == null || RecordCodec.size(proposal.record()) + 2 * keyBytes > EarlyAccept.MAX_BYTES) {
+            operation.withdrawEarlyAccept();
+            return new Step.Wait();
+        }
+        early = new EarlyAccept(far, promised.getFirst(), proposal);
+        return new Step.AcceptEarly(early);
+    }
+
+    /** Processes the response to the early ACCEPT. Only an acceptance proves anything: it implies the promise. */
+    Step onEarlyResponse(Response response, TrustedTime now) {
+        return early != null && promises == null && response instanceof Response.Accepted
+                ? promisedAfter(early, early.far(), early.basis(), false, now)
+                : new Step.Wait();
+    }
+
+    /** Whether the record of the second phase is that of the early ACCEPT. */
+    boolean continuesEarlyAccept() {
+        return early != null;
+    }
+
+    private Step promisedAfter(EarlyAccept sent, Member member, ReplicaValue held, boolean isFull, TrustedTime now) {
+        if (!votes.grant(member)) {
+            return new Step.Wait();
+        }
+        promises = new Promises(List.of(sent.basis(), held), full);
+        return switch (sent.judge(member, held, isFull)) {
+            case CONFIRMED -> accept(sent.proposal());
+            case WITHDRAWN -> {
+                withdraw();
+                yield propose(promises, now);
+            }
+            case UNDECIDED -> new Step.Restart();
+        };
+    }
+
+    private void withdraw() {
+        early = null;
+        operation.withdrawEarlyAccept();
+    }
+
+    private Step accept(Decision.Propose proposal) {
+        proposed = proposal.result();
+        votes = Votes.of(configuration);
+        isRefused = false;
+        return new Step.Accept(proposal.record());
     }
 
     /** Whether the record that this round proposes discards a value because a member has no row for the key. */
@@ -175,12 +239,7 @@ final class Proposal {
 
     private Step propose(Promises quorum, TrustedTime now) {
         return switch (operation.decide(quorum, ballot, now)) {
-            case Decision.Propose(var record, var result) -> {
-                proposed = result;
-                votes = Votes.of(configuration);
-                isRefused = false;
-                yield new Step.Accept(record);
-            }
+            case Decision.Propose proposal -> accept(proposal);
             case Decision.Resolution(var result) -> new Step.Done(result, votes.granted());
             case Decision.NeedsBody() -> new Step.NeedsBody();
             case Decision.Full() -> new Step.Full();

@@ -8,12 +8,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.Discard;
+import io.kadmos.dht.event.NodeEvent.EarlyEnd;
 import io.kadmos.dht.event.NodeEvent.Phase;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.AcceptIf;
 import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.quorum.Fanout;
@@ -84,6 +87,11 @@ public final class ProposalRun {
     private final Permit permit;
     private Bodies bodies = Bodies.IF_SMALL;
     private @Nullable Round current;
+    /** Null unless the next round may try an early ACCEPT, which only the first one does. */
+    private @Nullable EarlyWrites earlyWrites;
+    private Runnable contended = () -> {};
+    /** How the early ACCEPT has gone so far; null if none was sent. */
+    private @Nullable EarlyEnd earlyEnd;
 
     public ProposalRun(GatewayContext gateway, Key key, Operation operation, Deadline deadline, Consumer<Ending> done) {
         this.gateway = gateway;
@@ -126,7 +134,18 @@ public final class ProposalRun {
         attempt();
     }
 
+    /** Like {@link #start}, with an early ACCEPT if the operation and the members allow one (protocol.md R27). */
+    public void start(EarlyWrites policy) {
+        earlyWrites = policy;
+        contended = () -> policy.contended(key, gateway.loop().uptime());
+        attempt();
+    }
+
     private void end(Ending ending) {
+        if (earlyEnd != null) {
+            gateway.events().accept(new NodeEvent.EarlyAcceptEnded(
+                    earlyEnd == EarlyEnd.UNKNOWN && !(ending instanceof Ending.Uncertain) ? EarlyEnd.FALLBACK : earlyEnd));
+        }
         permit.end(done, ending);
     }
 
@@ -163,6 +182,7 @@ public final class ProposalRun {
      * so they back off exponentially.
      */
     private void preempted(Configuration configuration, boolean isLarge) {
+        contended.run();
         Runnable next = isLarge ? this::retryAfterLargeRound : this::retrySoon;
         if (!(operation instanceof Write write) || !write.isSent()) {
             next.run();
@@ -212,6 +232,7 @@ public final class ProposalRun {
         private final ConfigurationPoller configurationPoller;
         private final Duration began = gateway.loop().uptime();
         private boolean hasProposed;
+        private @Nullable EarlyCall early;
         private @Nullable Timer waitLimit;
         private @Nullable Seen seen;
         /** Whether the requests or responses of the current phase may carry a large value. */
@@ -239,6 +260,17 @@ public final class ProposalRun {
             if (operation instanceof Write write) {
                 write.endEarlyIf(() -> gateway.members().canEndRound(prepare.asked()));
             }
+            EarlyWrites policy = earlyWrites;
+            earlyWrites = null;
+            if (policy != null && operation.wantsEarlyAccept()
+                    && policy.isWorthTrying(gateway, key, members, configuration.quorum())) {
+                prepare.askFirst(gateway.loop(), EarlyWrites.patience(gateway, members.get(1)), this::askQuorum);
+            } else {
+                askQuorum();
+            }
+        }
+
+        private void askQuorum() {
             int quorum = configuration.quorum();
             prepare.start(quorum, gateway.loop(),
                     gateway.members().hedgeDelay(members.subList(0, quorum), deadline));
@@ -250,6 +282,20 @@ public final class ProposalRun {
                     ? decide(() -> proposal.onPrepareResponse(member, response, gateway.trustedTime()))
                     : onCallFailed(member, result));
             waitIfRefused(member, result);
+            if (current == this && prepare.asked().size() < configuration.quorum()) {
+                askQuorum();
+                execute(decide(() -> proposal.proposeEarly(members.get(1), key.length(), gateway.trustedTime())));
+            }
+        }
+
+        private void acceptEarly(EarlyAccept sent) {
+            earlyEnd = EarlyEnd.UNKNOWN;
+            early = new EarlyCall(gateway, sent.far(),
+                    new AcceptIf(where, key, sent.basisBallot(), sent.proposal().record()), deadline, result -> {
+                        if (current == this && result instanceof CallResult.Responded(var response, _)) {
+                            execute(proposal.onEarlyResponse(response, gateway.trustedTime()));
+                        }
+                    });
         }
 
         /** A busy member justifies another round only if it may be needed, because more rounds add to its load. */
@@ -319,9 +365,15 @@ public final class ProposalRun {
             TrustedTime now = gateway.trustedTime();
             seen = wanted.showsVersionAt(now) ? new Seen(wanted.version(now), gateway.loop().uptime()) : null;
             Accept request = new Accept(where, key, record);
-            new Gather<CallResult>(configuration.members(),
-                    (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                    this::onAcceptResponse, () -> {}).start();
+            earlyEnd = earlyEnd == null ? null : EarlyEnd.FALLBACK;
+            early = proposal.continuesEarlyAccept() ? early : null;
+            new Gather<CallResult>(configuration.members(), (member, ended) -> {
+                if (early != null && early.isTo(member)) {
+                    early.completeWith(request, deadline, ended);
+                } else {
+                    gateway.members().ask(member, request, deadline.call(), ended);
+                }
+            }, this::onAcceptResponse, () -> {}).start();
         }
 
         private void onAcceptResponse(Member member, CallResult result) {
@@ -338,6 +390,11 @@ public final class ProposalRun {
             switch (step) {
                 case Step.Wait() -> {}
                 case Step.Accept(var record) -> accept(record);
+                case Step.AcceptEarly(var sent) -> acceptEarly(sent);
+                case Step.Restart() -> {
+                    end(RoundEnd.FAILED);
+                    attempt();
+                }
                 case Step.FindIdempotencyRecord(var op) ->
                     idempotencyRecords().find(op,
                             reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
@@ -383,6 +440,13 @@ public final class ProposalRun {
 
         private void succeed(Result result, int durable) {
             end(RoundEnd.SUCCEEDED);
+            if (early != null && hasProposed) {
+                if (early.hasFailed()) {
+                    contended.run();
+                } else {
+                    earlyEnd = EarlyEnd.ACCEPTED;
+                }
+            }
             if (!hasProposed && gateway.members().canEndRound(prepare.asked())) {
                 // If this request is lost, the member ends the turn after its time limit.
                 EndRound request = new EndRound(where, key, ballot);

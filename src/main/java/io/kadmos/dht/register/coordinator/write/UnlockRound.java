@@ -20,6 +20,11 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 public record UnlockRound(Version transaction, @Nullable CommittedWrite write) implements Operation {
 
     @Override
+    public boolean wantsEarlyAccept() {
+        return true;
+    }
+
+    @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
         ReplicaValue newest = promises.newest(ballot.epoch());
         if (!isOwn(newest.lock())) {

@@ -207,6 +207,26 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         return of.equals(version) ? base : Objects.requireNonNull(small.get(of)).base;
     }
 
+    @Override
+    public boolean wantsEarlyAccept() {
+        return !isSent() && guard == null && !(mutation.effect() instanceof Effect.Put(var body, _)
+                && body.value().length() > EarlyAccept.MAX_BYTES);
+    }
+
+    /** Only the mutation itself is proposed early. A refusal or a retry must see what a quorum holds. */
+    @Override
+    public Optional<Decision.Propose> decideEarly(Promises first, Ballot ballot, TrustedTime now) {
+        boolean isRetry = own(first.newest(ballot.epoch()).history(ballot.epoch()), mutation.op()).isPresent();
+        return !isRetry && decide(first, ballot, now) instanceof Decision.Propose proposal && isSent()
+                ? Optional.of(proposal)
+                : Optional.empty();
+    }
+
+    @Override
+    public void withdrawEarlyAccept() {
+        sent = null;
+    }
+
     /** Decides what a round proposes at its ballot, over the newest record among the promises. */
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
