@@ -35,6 +35,7 @@ kadmos:
     reclaim-after: 5m
     cache-reserve: 15%
     value-files: auto
+    transactions: auto
   policies:
     file:
   audit:

@@ -12,9 +12,11 @@ final class OperationTimers {
 
     private static final List<String> WRITE_OUTCOMES = List.of("written", "precondition-failed", "not-applied",
             "unknown");
+    private static final List<String> REFUSABLE_OUTCOMES = List.of("written", "refused", "precondition-failed",
+            "not-applied", "unknown");
     private static final Map<String, List<String>> OUTCOMES = Map.of("list", List.of("listed", "not-applied"),
             "get", List.of("found", "absent", "not-applied"), "put", WRITE_OUTCOMES, "delete", WRITE_OUTCOMES,
-            "update", List.of("written", "refused", "precondition-failed", "not-applied", "unknown"));
+            "update", REFUSABLE_OUTCOMES, "transaction", REFUSABLE_OUTCOMES);
 
     private final Map<String, Map<String, Timer>> timers;
 

@@ -139,6 +139,10 @@ public final class Problem extends RuntimeException {
                 A MOVE wrote its destination, but the source changed meanwhile or could not be deleted.
                 Nothing is lost.""", """
                 Compare the two keys, then repeat the MOVE or delete one of them."""),
+        /** {@code /problems/transactions-off}. */
+        TRANSACTIONS_OFF(409, "transactions-off", "Transactions are not on", """
+                The cluster was created before version 0.5.0, and its operator has not opted in.""", """
+                Ask the operator to [turn on transactions](upgrade-notes.md#turning-on-transactions)."""),
         /** {@code /problems/too-old}. */
         TOO_OLD(410, "too-old", "The change stream cannot be resumed", """
                 The event ID has expired, is unknown, or was issued by another cluster.""", """

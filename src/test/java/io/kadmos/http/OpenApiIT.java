@@ -84,6 +84,11 @@ final class OpenApiIT {
             Call.post(KEYS, "?ttl=1s", "{\"get\":\"a\"}", 400).with(LINES),
             Call.post(KEYS, "", "x".repeat(9 << 20), 413).with(LINES),
             Call.post(KEYS, "", "{\"get\":\"a\"}", 415),
+            Call.post("/txn", "", "{\"then\":[{\"put\":\"t\",\"text\":\"1\"},{\"get\":\"t\"},{\"get\":\"u\"}]}", 200),
+            Call.post("/txn", "", "{\"if\":[{\"key\":\"t\",\"ifNoneMatch\":\"*\"}]}", 412),
+            Call.post("/txn", "", "{\"iff\":[]}", 400),
+            Call.post("/txn", "", "{\"then\":[{\"put\":\"u\",\"text\":\"1\",\"ttl\":\"keep\"}]}", 409),
+            Call.post("/txn", "", " ".repeat(5 << 20), 413),
             Call.get(KEYS, "?delimiter=/", 200),
             Call.get(KEYS, "?limit=0", 400),
             Call.get(KEYS, "?follow&since=" + LONG_AGO, 410),
@@ -149,6 +154,9 @@ final class OpenApiIT {
             String target = operation.path().replace("{key}", "a").replace("{id}", NO_ID);
             if (operation.method().equals("patch")) {
                 return new Call("patch", operation.path(), target, "{}", status).with(PATCH);
+            }
+            if (target.equals("/txn")) {
+                return post(target, "", "{\"then\":[{\"put\":\"a\",\"text\":\"1\"}]}", status);
             }
             String query = operation.equals(new Operation("post", KEY)) ? "?add=1" : "";
             return new Call(operation.method(), operation.path(),

@@ -245,9 +245,12 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        does not compress them. With "auto", only a cluster that version 0.4.0 or later bootstrapped does so. An
      *        upgraded cluster needs "on" at all nodes, which permanently prevents a downgrade. With "off", this node
      *        creates no such files. Range: auto, on or off.
+     * @param transactions Whether the cluster accepts transactions. With "auto", only a cluster that version 0.5.0 or
+     *        later bootstrapped does so. An upgraded cluster needs "on" at all nodes, which permanently prevents a
+     *        downgrade. Range: auto or on.
      */
     public record Storage(Engine engine, boolean sync, Share highWatermark, Duration reclaimAfter, Share cacheReserve,
-            ValueFiles valueFiles) {
+            ValueFiles valueFiles, Transactions transactions) {
 
         public Storage {
             if (cacheReserve.fraction() > 0.4) {
@@ -259,6 +262,11 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
         /** Whether a node stores large values in their own files. */
         public enum ValueFiles {
             AUTO, ON, OFF
+        }
+
+        /** Whether an upgraded cluster opts in to transactions. */
+        public enum Transactions {
+            AUTO, ON
         }
 
         /** The storage engines. */

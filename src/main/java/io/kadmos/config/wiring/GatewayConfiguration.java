@@ -21,6 +21,7 @@ import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.batch.BatchLimits;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.FrontEnd;
+import io.kadmos.http.common.FrontEndRequests;
 import io.kadmos.http.common.FrontEndServlet;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.ListingStreams;
@@ -123,12 +124,16 @@ class GatewayConfiguration {
     }
 
     @Bean
-    ServletContextInitializer frontEndServlets(List<FrontEnd> frontEnds, ObjectProvider<RequestTracing> tracing,
-            TokenAuthorization authorization, ProblemWriter problems) {
+    FrontEndRequests frontEndRequests(ObjectProvider<RequestTracing> tracing, TokenAuthorization authorization,
+            ProblemWriter problems) {
+        return new FrontEndRequests(authorization::principal, tracing.getIfAvailable(() -> RequestTracing.PASSING),
+                problems);
+    }
+
+    @Bean
+    ServletContextInitializer frontEndServlets(List<FrontEnd> frontEnds, FrontEndRequests requests) {
         return context -> frontEnds.forEach(each -> {
-            var registration = context.addServlet(each.paths().prefix(),
-                    new FrontEndServlet(each, authorization::principal,
-                            tracing.getIfAvailable(() -> RequestTracing.PASSING), problems));
+            var registration = context.addServlet(each.paths().prefix(), new FrontEndServlet(each, requests));
             registration.addMapping(each.paths().prefix() + "*");
             registration.setAsyncSupported(true);
             registration.setLoadOnStartup(1);

@@ -277,6 +277,9 @@ class NodeConfiguration {
         if (settings.storage().valueFiles() == KadmosSettings.Storage.ValueFiles.ON) {
             profile = profile.requesting(Feature.VALUE_FILES);
         }
+        if (settings.storage().transactions() == KadmosSettings.Storage.Transactions.ON) {
+            profile = profile.requesting(Feature.TRANSACTIONS);
+        }
         return switch (settings.replication().placement()) {
             case AUTO -> profile;
             case BALANCED -> profile.requesting(Feature.BALANCED_PLACEMENT);

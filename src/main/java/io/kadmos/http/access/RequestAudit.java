@@ -50,7 +50,8 @@ public final class RequestAudit implements KeyAudit {
         this.address = shortened(request.getRemoteAddr());
         this.ownKey = routes.keyOf(request.getRequestURI()).orElse(null);
         this.isMove = "MOVE".equals(request.getMethod());
-        this.isOfKeys = routes.frontEnd(request.getRequestURI()).isPresent();
+        this.isOfKeys = routes.frontEnd(request.getRequestURI()).isPresent()
+ || KeyPath.TRANSACTIONS.equals(request.getRequestURI());
     }
 
     /** Attaches the audit to a request that has just arrived, if the log is on. */
@@ -140,11 +141,13 @@ public final class RequestAudit implements KeyAudit {
         int status = response.getStatus();
         boolean isBatch = method.equals("POST") && path.equals(KeyPath.PREFIX);
         AccessToken who = TokenAuthorization.tokenOf(request).orElse(null);
-        if ((isBatch && status == 200) || !(isWanted(method, status) || path.equals("/cluster/export"))
+        Problem problem = (Problem) request.getAttribute(Problem.class.getName());
+        boolean hasLinesOfKeys = (isBatch && status == 200)
+                || (path.equals(KeyPath.TRANSACTIONS) && (status == 200 || status == 412));
+        if (hasLinesOfKeys || !(isWanted(method, status) || path.equals("/cluster/export"))
                 || !log.admits(who)) {
             return;
         }
-        Problem problem = (Problem) request.getAttribute(Problem.class.getName());
         SequencedMap<String, Object> line = line(method, ownKey, status, problem);
         addTarget(request, line);
         Optional.ofNullable(response.getHeader("Kadmos-Version")).filter(_ -> !method.equals("COPY"))

@@ -11,6 +11,7 @@ import io.kadmos.access.AccessToken;
 import io.kadmos.access.Authenticator;
 import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
+import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.Routes;
 
 /**
@@ -102,7 +103,7 @@ public final class TokenAuthorization {
             if (!principal.mayMonitor()) {
                 throw Principal.forbidden("this path requires a token with the monitor or admin permission");
             }
-        } else if (!path.equals(AuthController.SESSION)) {
+        } else if (!path.equals(AuthController.SESSION) && !path.equals(KeyPath.TRANSACTIONS)) {
             routes.frontEnd(path).ifPresentOrElse(frontEnd -> frontEnd.authorize(principal, request),
                     () -> requireAdmin(principal, path.equals("/cluster/export")));
         }

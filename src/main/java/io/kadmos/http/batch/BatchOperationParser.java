@@ -51,7 +51,11 @@ final class BatchOperationParser {
      * @throws io.kadmos.problem.Problem if it is malformed
      */
     BatchOperation parse(InputStream line) {
-        LineMembers members = LineMembers.read(json, line);
+        return parse(LineMembers.read(json, line));
+    }
+
+    /** Parses the members of a line, or of an operation of a transaction. @throws Problem if they are malformed */
+    BatchOperation parse(LineMembers members) {
         Optional<Key> get = members.text("get").map(keys::of);
         Optional<Key> put = members.text("put").map(keys::of);
         Optional<Key> delete = members.text("delete").map(keys::of);
@@ -64,6 +68,11 @@ final class BatchOperationParser {
                 .or(() -> delete.map(key -> write(key, null, members))).orElseThrow();
         members.requireNone();
         return order;
+    }
+
+    /** The key with this name. @throws Problem if there is none */
+    Key key(String name) {
+        return keys.of(name);
     }
 
     private BatchOperation write(Key key, @Nullable Body value, LineMembers members) {

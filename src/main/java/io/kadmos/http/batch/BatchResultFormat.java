@@ -109,10 +109,10 @@ final class BatchResultFormat {
     }
 
     /** The result of a write. */
-    SequencedMap<String, Object> members(BatchOperation.Write order, Written written) {
+    SequencedMap<String, Object> members(boolean isDelete, Written written) {
         Applied applied = written.applied();
         SequencedMap<String, Object> members = new LinkedHashMap<>();
-        if (order.isDelete()) {
+        if (isDelete) {
             members.put("status", NO_CONTENT);
         } else {
             members.put("status", applied.created() ? CREATED : NO_CONTENT);

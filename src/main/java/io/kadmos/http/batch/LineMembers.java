@@ -36,17 +36,11 @@ final class LineMembers {
 
     /** Reads a line. The value is decoded as it is read, and is never a text. @throws Problem if it is malformed */
     static LineMembers read(JsonMapper json, InputStream line) {
-        LineMembers read = new LineMembers();
         try (JsonParser parser = json.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw bad("a line must be a JSON object");
             }
-            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-                String name = parser.currentName();
-                if (read.members.put(name, member(name, parser)) != null) {
-                    throw bad("\"" + name + "\" must appear only once");
-                }
-            }
+            LineMembers read = readObject(parser);
             if (parser.nextToken() != null) {
                 throw bad("a line must contain only one JSON object");
             }
@@ -54,6 +48,18 @@ final class LineMembers {
         } catch (JacksonException e) {
             throw bad(JsonInput.describeInLine(e));
         }
+    }
+
+    /** Reads the object at whose start a parser is. @throws Problem if a member is malformed */
+    static LineMembers readObject(JsonParser parser) {
+        LineMembers read = new LineMembers();
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+            String name = parser.currentName();
+            if (read.members.put(name, member(name, parser)) != null) {
+                throw bad("\"" + name + "\" must appear only once");
+            }
+        }
+        return read;
     }
 
     private static Object member(String name, JsonParser parser) {

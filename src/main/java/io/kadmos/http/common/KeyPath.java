@@ -12,6 +12,8 @@ import io.kadmos.problem.Problem.Kind;
 public record KeyPath(String prefix, KeyNames names) {
 
     public static final String PREFIX = "/kv/";
+    /** The route of transactions, whose keys are in the body. */
+    public static final String TRANSACTIONS = "/txn";
     public static final String WEBDAV_PREFIX = "/dav/";
 
     /** Many WebDAV clients omit the final slash of a folder (RFC 4918 §5.2). */

@@ -22,13 +22,13 @@ import io.kadmos.service.value.Representation;
 record CacheWrites(KeyOperations store, CacheShare memory) {
 
     /** A write waits for eviction, because Gradle stops using a cache after one error. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
+    static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(200);
 
     WriteOutcome write(Policy cache, Write requested) throws IOException {
         boolean hasOwnTtl = requested.options().timeToLive() != null;
         Write write = cache.withDefaultTtl(requested);
-        awaitSpace(write.requester());
+        awaitSpace(write.requester(), MAX_WAIT);
         return switch (write.change()) {
             case Write.Put(var body) -> store.write(write.with(new Write.Put(marked(body, hasOwnTtl))));
             case Write.Upload(var content) -> {
@@ -37,7 +37,7 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
                             ? content.contentType()
                             : marked(content.contentType(), hasOwnTtl);
                     yield store.write(write.with(CheckedUpload.of(content, type,
-                            (_, _) -> awaitSpace(write.requester()))));
+                            (_, _) -> awaitSpace(write.requester(), MAX_WAIT))));
                 }
             }
             case Write.Apply update -> store.write(write.with(CheckedUpdate.of(update, (present, next) -> {
@@ -68,10 +68,10 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
         return marked;
     }
 
-    private void awaitSpace(Requester requester) {
+    void awaitSpace(Requester requester, Duration limit) {
         long startNanos = System.nanoTime();
         while (store.usage().isInReserve()) {
-            if (System.nanoTime() - startNanos > MAX_WAIT.toNanos() || Thread.currentThread().isInterrupted()) {
+            if (System.nanoTime() - startNanos >= limit.toNanos() || Thread.currentThread().isInterrupted()) {
                 throw Outcomes.notApplied(NotApplied.Reason.STORAGE_FULL).withDetail("a node's remaining disk space is"
                         + " reserved for keys outside caches (kadmos.storage.cache-reserve); add disk space");
             }

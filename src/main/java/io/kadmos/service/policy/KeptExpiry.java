@@ -19,7 +19,6 @@ import io.kadmos.service.api.Content;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
 
 /**
@@ -36,7 +35,7 @@ record KeptExpiry(KeyOperations store) {
             try {
                 return new Mutation.Next.Value(present == null
                         ? value
-                        : new Body(typeAfter(present, value.contentType()), value.contentEncoding(), value.value()));
+                        : new Body(typeAfter(Representation.of(present).storedType(), value.contentType()), value.contentEncoding(), value.value()));
             } catch (Problem problem) {
                 return new Mutation.Next.None(new CheckedUpdate.Violation(problem));
             }
@@ -75,7 +74,7 @@ record KeptExpiry(KeyOperations store) {
     }
 
     private static Write replacing(Body present, Write write, Content content, boolean isInCache) {
-        String type = typeAfter(present, content.contentType());
+        String type = typeAfter(Representation.of(present).storedType(), content.contentType());
         if (isInCache) {
             return write.with(new Write.Upload(
                     new Content(type, content.contentEncoding(), content.length(), content.bytes())));
@@ -87,13 +86,11 @@ record KeptExpiry(KeyOperations store) {
     }
 
     /** A lock is exempt from caches and histories, so its expiry must not pass to a value that is not. */
-    private static String typeAfter(Body present, String requested) {
-        if (LockMark.isOn(present)) {
+    static String typeAfter(String present, String requested) {
+        if (present.endsWith(Marks.LOCK)) {
             throw new Problem(Kind.UNSUITABLE_VALUE, "the key holds a lock, whose expiry a put cannot keep; renew or"
                     + " release the lock instead");
         }
-        return CacheWrites.isMarked(present)
-                ? CacheWrites.marked(requested, !Marks.hasCacheExpiry(Representation.of(present).storedType()))
-                : requested;
+        return present.endsWith(Marks.CACHE) ? CacheWrites.marked(requested, !Marks.hasCacheExpiry(present)) : requested;
     }
 }

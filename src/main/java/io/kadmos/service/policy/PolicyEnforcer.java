@@ -19,10 +19,12 @@ import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.TransactionPart;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
@@ -53,6 +55,9 @@ public final class PolicyEnforcer {
 
     /** The reads of one cache through this node since it started. */
     public record CacheReads(LongAdder hits, LongAdder misses) {}
+
+    /** The state of the policies, which transactions share with single writes. */
+    record Rules(KeyOperations store, CacheWrites caches, Quotas quotas, ValueHistory history) {}
 
     PolicyEnforcer(KeyOperations store, LargeValues large, Node node, CacheShare memory, GatewaySettings settings) {
         this.store = store;
@@ -96,14 +101,28 @@ public final class PolicyEnforcer {
     /** Applies a write once. @throws Problem if a policy forbids it */
     public WriteOutcome write(Write write) throws IOException {
         Policy policy = policies.of(write.key());
+        return countingRejections(policy, () -> enforce(policy, write));
+    }
+
+    <T> T countingRejections(@Nullable Policy policy, TransactionPart.Check<T> check) throws IOException {
         try {
-            return enforce(policy, write);
+            return check.run();
         } catch (Problem problem) {
             if (policy != null && problem.kind() == Kind.QUOTA_EXCEEDED) {
                 rejectionsOf(policy).increment();
             }
             throw problem;
         }
+    }
+
+    /** What applies the policies to one transaction. The caller must close it. */
+    public TransactionReview reviewOf(Requester requester, Transaction transaction) {
+        return new TransactionReview(this, new Rules(store, caches, quotas, history), requester, transaction);
+    }
+
+    static Problem onlyReadAndDelete(Policy archive) {
+        return new Problem(Kind.FORBIDDEN, "the prefix " + archive.prefix() + " holds a history, whose keys can only"
+                + " be read and deleted");
     }
 
     private WriteOutcome enforce(@Nullable Policy policy, Write write) throws IOException {
@@ -134,8 +153,7 @@ public final class PolicyEnforcer {
             return store.write(write);
         }
         if (policy.isArchive()) {
-            throw new Problem(Kind.FORBIDDEN, "the prefix " + policy.prefix() + " holds a history, whose keys can only"
-                    + " be read and deleted");
+            throw onlyReadAndDelete(policy);
         }
         if (policy.isWriteOnce(write.key()) && !isMarker) {
             if (write.options().timeToLive() != null || write.options().keepsExpiry()) {

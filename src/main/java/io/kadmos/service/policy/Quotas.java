@@ -3,6 +3,7 @@ package io.kadmos.service.policy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,38 @@ final class Quotas {
         }
     }
 
+    /** Claims the growth of a prefix, and returns the action that ends the claim. @throws Problem if it does not fit */
+    Runnable claim(Policy policy, long growth) {
+        Claims all = claims.computeIfAbsent(policy.prefix(), _ -> new Claims());
+        long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
+        while (growth > 0) {
+            long ended = all.ended();
+            long used = used(policy);
+            require(policy, used, growth, policy.quotaBytes());
+            if (tryClaim(policy, growth, policy.quotaBytes() - used, ended, deadlineNanos)) {
+                return () -> all.end(growth);
+            }
+        }
+        return () -> {};
+    }
+
+    /** Returns false after another claim has ended. @throws Problem at the deadline */
+    private boolean tryClaim(Policy policy, long bytes, long free, long ended, long deadlineNanos) {
+        try {
+            if (Objects.requireNonNull(claims.get(policy.prefix())).tryBegin(bytes, free, ended, deadlineNanos)) {
+                return true;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
+        }
+        if (deadlineNanos - System.nanoTime() <= 0) {
+            throw NodeCalls.overloaded().withDetail("other writes in progress may need the rest of the quota of "
+                    + policy.prefix());
+        }
+        return false;
+    }
+
     /** The claims on one prefix. Both sums only grow, so that a claim that ends during a check still counts. */
     private static final class Claims {
 
@@ -131,21 +164,7 @@ final class Quotas {
                 if (!isComplete || growth <= 0) {
                     return;
                 }
-                claim(growth, limit - used, ended, deadlineNanos);
-            }
-        }
-
-        private void claim(long bytes, long free, long ended, long deadlineNanos) {
-            try {
-                if (all.tryBegin(bytes, free, ended, deadlineNanos)) {
-                    claimed = bytes;
-                } else if (deadlineNanos - System.nanoTime() <= 0) {
-                    throw NodeCalls.overloaded().withDetail("other writes in progress may need the rest of the quota"
-                            + " of " + policy.prefix());
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
+                claimed = tryClaim(policy, growth, limit - used, ended, deadlineNanos) ? growth : 0;
             }
         }
 

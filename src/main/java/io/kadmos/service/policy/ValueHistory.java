@@ -35,6 +35,7 @@ import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Content;
+import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.KeyOperations;
@@ -56,7 +57,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         Write write = withoutExpiry(policy, requested);
         Steps steps = new Steps(policy, write);
         if (!(write.change() instanceof Write.Delete)) {
-            steps.requireShortKey();
+            requireShortKey(folder(policy, write.key()), write.key());
         }
         WriteOutcome earlier = store.earlierOutcome(write);
         if (earlier != null) {
@@ -76,6 +77,50 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
             limit.enforce(Objects.requireNonNull(policy.history()));
         }
         return outcome.getFirst();
+    }
+
+    /** Checks a put in a transaction. @throws Problem if the history could not keep its value */
+    void requireWritable(Policy policy, Key key, @Nullable Duration timeToLive) {
+        if (timeToLive != null) {
+            throw noTtl(policy);
+        }
+        requireShortKey(folder(policy, key), key);
+    }
+
+    /** The key under which a version is kept. @throws Problem if that would be too long */
+    Key keyOfCopy(Policy policy, Key key, Version version) {
+        requireShortKey(folder(policy, key), key);
+        return Key.of(folder(policy, key) + name(version));
+    }
+
+    /** Copies the value of a key that a transaction holds, and returns the history. @throws Problem if that fails */
+    Policy.History save(Policy policy, Requester requester, Key key) throws IOException {
+        try (Steps steps = new Steps(policy, new Write(requester, key, "PUT", WriteOptions.NONE, new Write.Delete()));
+                var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
+            found.get().ifPresent(value -> steps.archive(value, outcome -> {
+                if (!(outcome instanceof Written)) {
+                    throw Outcomes.notApplied(
+                            outcome instanceof NotApplied(var reason) ? reason : NotApplied.Reason.NO_QUORUM);
+                }
+            }));
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        }
+        return Objects.requireNonNull(policy.history());
+    }
+
+    /** Fails only if the history prefix itself leaves no space for a hash. */
+    private void requireShortKey(String folder, Key key) {
+        int excess = length(folder) + NAME_BYTES - maxKeyBytes;
+        if (excess > 0) {
+            throw new Problem(Kind.BAD_KEY, "this prefix keeps a history, whose keys are longer, so a key must be"
+                    + " at most " + (key.length() - excess) + " bytes long");
+        }
+    }
+
+    private static Problem noTtl(Policy policy) {
+        return new Problem(Kind.BAD_TTL, "the prefix " + policy.prefix() + " keeps a history, so only its locks can"
+                + " have a TTL");
     }
 
     /** The prefix of a key's copies. If the key leaves no space for their names, its hash replaces its end. */
@@ -101,8 +146,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         if (write.options().timeToLive() == null) {
             return write;
         }
-        Problem refusal = new Problem(Kind.BAD_TTL, "the prefix " + policy.prefix() + " keeps a history, so only its"
-                + " locks can have a TTL");
+        Problem refusal = noTtl(policy);
         if (!(write.change() instanceof Write.Apply update)) {
             throw refusal;
         }
@@ -131,15 +175,6 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
             this.write = write;
         }
 
-        /** Fails only if the history prefix itself leaves no space for a hash. */
-        void requireShortKey() {
-            int excess = length(folder) + NAME_BYTES - maxKeyBytes;
-            if (excess > 0) {
-                throw new Problem(Kind.BAD_KEY, "this prefix keeps a history, whose keys are longer, so a key must be"
-                        + " at most " + (write.key().length() - excess) + " bytes long");
-            }
-        }
-
         @Override
         public void read(Consumer<ReadOutcome> done) {
             found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE);
@@ -148,7 +183,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
         @Override
         public void archive(Read.Value value, Consumer<WriteOutcome> done) {
-            requireShortKey();
+            requireShortKey(folder, write.key());
             WriteOutcome outcome = copy(value, keep);
             done.accept(outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? copy(value, null) : outcome);
         }

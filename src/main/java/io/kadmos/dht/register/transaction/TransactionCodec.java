@@ -1,8 +1,5 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
-import io.kadmos.dht.register.transaction.TransactionOutcome.FailedComparison;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +21,9 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.CommittedWrite;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.transaction.TransactionOutcome.FailedComparison;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 
 /**
  * Encodes the two kinds of value that transactions store. Their parts are those of {@link RecordCodec}. Stateless.
@@ -145,7 +145,7 @@ final class TransactionCodec {
         boolean created = in.get() != 0;
         long fence = in.getLong();
         Applied applied = new Applied(version, created, expiresAt,
-                fence == 0 ? OptionalLong.empty() : OptionalLong.of(fence), null, true);
+                fence == 0 ? OptionalLong.empty() : OptionalLong.of(fence), null);
         return kind == 2 ? new Result.Stored(key, applied) : new Result.Deleted(key, applied);
     }
 

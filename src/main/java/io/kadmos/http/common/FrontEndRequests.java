@@ -1,0 +1,45 @@
+package io.kadmos.http.common;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.function.Function;
+
+import io.kadmos.access.Principal;
+import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.api.KeyAudit;
+import io.kadmos.service.api.Requester;
+
+/** Gives each request for keys its principal, trace and audit log, and turns its problem into the response. */
+public record FrontEndRequests(Function<HttpServletRequest, Principal> principals, RequestTracing tracing,
+        ProblemWriter problems) {
+
+    /** Writes a response. */
+    @FunctionalInterface
+    public interface Handler {
+
+        /** Handles a request. @throws Problem if it is invalid or fails */
+        void handle(Exchange exchange) throws IOException;
+    }
+
+    /** Runs the handler of a request that has been authenticated. */
+    public void serve(HttpServletRequest request, HttpServletResponse response, Handler handler) throws IOException {
+        Principal principal = principals.apply(request);
+        KeyAudit audit = request.getAttribute(KeyAudit.class.getName()) instanceof KeyAudit on ? on : KeyAudit.NONE;
+        RequestTracing.Traced traced = tracing.begin(request);
+        int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
+        try {
+            ForeignParameters.check(request);
+            handler.handle(new Exchange(request, response,
+                    new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run(), audit)));
+            status = response.getStatus();
+        } catch (Problem problem) {
+            problems.write(EntityTags.explainWeakTag(problem, request), request, response);
+            status = response.getStatus();
+        } finally {
+            traced.responded().accept(status);
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.kadmos.service;
+
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Action;
+import io.kadmos.access.Principal;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Written;
+import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.dht.register.transaction.Transaction.Step;
+import io.kadmos.dht.register.transaction.TransactionOutcome;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.KeyAudit;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.TransactionPart;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.policy.PolicyEnforcer;
+import io.kadmos.service.policy.TransactionReview;
+import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.store.TransactionCalls;
+
+/** Runs the transactions of clients, with the permissions, policies and audit lines of single operations. Thread-safe. */
+@Component
+public record TransactionService(TransactionCalls calls, PolicyEnforcer policies, Admission admission) {
+
+    /**
+     * Runs a transaction that has no retry ID yet. Its result holds memory until it is closed.
+     *
+     * @throws Problem unless one of its lists was applied
+     */
+    public Reserved<Committed> run(Requester requester, Transaction requested, Optional<String> idempotencyKey)
+            throws IOException {
+        authorize(requester, requester.principal(), requested);
+        calls.requireOn();
+        if (requested.keys().isEmpty()) {
+            return new Reserved<>(new Committed(List.of(), List.of(), false), () -> {});
+        }
+        // Gets alone are safe to repeat, and a client that may only read must not be able to store their result.
+        boolean writes = !requested.steps().allMatch(Step.Get.class::isInstance);
+        Transaction transaction = new Transaction(requested.comparisons(), requested.then(), requested.otherwise(),
+                idempotencyKey.filter(_ -> writes).map(given -> retryId(given, requested)).orElse(null));
+        long gets = transaction.steps().filter(Step.Get.class::isInstance).count();
+        Reserved<Boolean> memory = admission.single().hold(true,
+                (int) Math.min(gets * Transaction.MAX_VALUE_BYTES, Transaction.MAX_BYTES));
+        boolean isReturned = false;
+        try {
+            Committed committed = commit(requester, transaction);
+            isReturned = true;
+            return new Reserved<>(committed, memory::close);
+        } finally {
+            if (!isReturned) {
+                memory.close();
+            }
+        }
+    }
+
+    /** The ID covers the keys, so that a client of other keys can neither receive the result nor be skipped for it. */
+    private static OpId retryId(String idempotencyKey, Transaction transaction) {
+        MessageDigest keys = OperationIds.sha256();
+        transaction.keys().stream().sorted().forEach(key -> {
+            keys.update(key.utf8());
+            keys.update((byte) 0);
+        });
+        return OperationIds.hash(idempotencyKey, "TRANSACTION", Key.of(HexFormat.of().formatHex(keys.digest())));
+    }
+
+    private Committed commit(Requester requester, Transaction transaction) throws IOException {
+        List<Step> approved = new ArrayList<>();
+        try (TransactionReview review = policies.reviewOf(requester, transaction)) {
+            review.prepare();
+            TransactionOutcome outcome = calls.run(requester, transaction, draft -> {
+                approved.clear();
+                List<Step> steps = review.review(draft);
+                authorize(requester, requester.principal().ignoringExpiry(), transaction); // it may have been revoked
+                approved.addAll(steps);
+                return steps;
+            });
+            if (outcome instanceof Committed committed) {
+                review.committed();
+                report(requester, committed);
+                return committed;
+            }
+            Problem problem = problem(outcome, transaction);
+            approved.stream().filter(step -> !(step instanceof Step.Get)).forEach(step -> requester.audit()
+                    .ended(requester.principal(), method(step), step.key(), new KeyAudit.Failed(problem)));
+            throw problem;
+        }
+    }
+
+    /** Checks both lists, so that a missing permission does not wait for the day on which {@code else} runs. */
+    private static void authorize(Requester requester, Principal principal, Transaction transaction) {
+        for (int i = 0; i < transaction.then().size(); i++) {
+            authorize(requester, principal, transaction.then().get(i), TransactionPart.ofStep(true, i));
+        }
+        for (int i = 0; i < transaction.otherwise().size(); i++) {
+            authorize(requester, principal, transaction.otherwise().get(i), TransactionPart.ofStep(false, i));
+        }
+        for (int i = 0; i < transaction.comparisons().size(); i++) {
+            Key key = transaction.comparisons().get(i).key();
+            if (transaction.steps().noneMatch(step -> step.key().equals(key))) { // a write may have a condition anyway
+                authorize(requester, principal, new Step.Get(key), new TransactionPart("if", i));
+            }
+        }
+    }
+
+    private static void authorize(Requester requester, Principal principal, Step step, TransactionPart part) {
+        try {
+            principal.require(switch (step) {
+                case Step.Get _ -> Action.READ;
+                case Step.Put _, Step.Keep _ -> Action.PUT;
+                case Step.Delete _ -> Action.DELETE;
+            }, step.key());
+        } catch (Problem problem) {
+            requester.audit().ended(requester.principal(), method(step), step.key(), new KeyAudit.Failed(problem));
+            throw part.blame(problem);
+        }
+    }
+
+    private static String method(Step step) {
+        return switch (step) {
+            case Step.Get _ -> "GET";
+            case Step.Put _, Step.Keep _ -> "PUT";
+            case Step.Delete _ -> "DELETE";
+        };
+    }
+
+    /** The first request may have had other operations on the same keys, whose values this client must not see. */
+    private static void report(Requester requester, Committed committed) {
+        for (int i = 0; committed.isReplay() && i < committed.results().size(); i++) {
+            if (committed.results().get(i) instanceof Result.Got got) {
+                authorize(requester, requester.principal(), new Step.Get(got.key()),
+                        TransactionPart.ofStep(committed.failed().isEmpty(), i));
+            }
+        }
+        for (Result result : committed.results()) {
+            switch (result) {
+                case Result.Got(var key, var value) -> requester.audit().ended(requester.principal(), "GET", key,
+                        new KeyAudit.Found(value.map(Read.Value::version)));
+                case Result.Stored(var key, var applied) ->
+                    requester.audit().ended(requester.principal(), "PUT", key, change(applied));
+                case Result.Deleted(var key, var applied) ->
+                    requester.audit().ended(requester.principal(), "DELETE", key, change(applied));
+            }
+        }
+    }
+
+    private static KeyAudit.Result change(Applied applied) {
+        return applied.fence().isEmpty()
+                ? new KeyAudit.Unchanged(applied.version())
+                : new KeyAudit.Changed(new Written(applied, 1, 1));
+    }
+
+    private static Problem problem(TransactionOutcome outcome, Transaction transaction) {
+        return switch (outcome) {
+            case TransactionOutcome.Rejected(var reason) -> ((TransactionCalls.Refusal) reason).problem();
+            case TransactionOutcome.Aborted(var reason) -> Outcomes.notApplied(reason);
+            case TransactionOutcome.TooLarge(var isThen, int step, int bytes) -> TransactionPart.ofStep(isThen, step)
+                    .blame(bytes > Transaction.MAX_VALUE_BYTES ? valueTooLarge(bytes) : tooLarge());
+            case TransactionOutcome.Unknown() -> new Problem(Kind.OUTCOME_UNKNOWN, "the commit was not confirmed by a"
+                    + " majority in time; the transaction takes effect completely or not at all")
+                    .with("retryable", transaction.retry() != null);
+            case Committed _ -> throw new IllegalArgumentException("the transaction has committed");
+        };
+    }
+
+    /** The problem of one value that a transaction cannot carry. */
+    public static Problem valueTooLarge(int bytes) {
+        return new Problem(Kind.VALUE_TOO_LARGE, "a value in a transaction must be at most "
+                + Transaction.MAX_VALUE_BYTES + " bytes").with("limit", Transaction.MAX_VALUE_BYTES)
+                .with("size", bytes);
+    }
+
+    /** The problem of a transaction whose keys and values are too large together. */
+    public static Problem tooLarge() {
+        return new Problem(Kind.VALUE_TOO_LARGE, "the keys and values of a transaction, including those that it"
+                + " returns, must be at most " + Transaction.MAX_BYTES + " bytes in total")
+                .with("limit", Transaction.MAX_BYTES);
+    }
+}

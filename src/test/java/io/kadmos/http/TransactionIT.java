@@ -1,0 +1,189 @@
+package io.kadmos.http;
+
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Tests {@code POST /txn} on a real node: its form, its limits, retries, permissions and policies. */
+final class TransactionIT {
+
+    private static final String ADMIN = "Authorization: Bearer the-token-of-admin";
+    private static final String WRITER = "Authorization: Bearer the-token-of-writer";
+    private static RunningGateway node;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        Path tokens = Files.writeString(directory.resolve("tokens.yaml"), "tokens:\n"
+                + TokenFile.token("admin", "", "read, write, delete, admin") + TokenFile.token("writer", "team/", "write"));
+        Path policies = Files.writeString(directory.resolve("policies.yaml"), """
+                policies:
+                  - {prefix: quota/, quota: 1KB}
+                  - {prefix: kept/, history: {prefix: history/, keep: 90d}}
+                """);
+        node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
+                "--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
+        await().atMost(Duration.ofMinutes(1)).until(() -> node.get("/cluster/usage", ADMIN).body().contains("\"keys\""));
+    }
+
+    @AfterAll
+    static void stop() {
+        try (RunningGateway stopping = node) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> stopping.admission().bytes() == 0);
+        }
+    }
+
+    @Test
+    void runsThenIfAllConditionsHoldAndElseOtherwise() {
+        String etag = node.put("/kv/a", "100", ADMIN, "Content-Type: text/plain").headers().firstValue("Kadmos-Version")
+                .orElseThrow();
+        String body = "{'if':[{'key':'a','ifMatch':'" + etag + "'},{'key':'order','ifNoneMatch':'*'}],"
+                + "'then':[{'get':'a'},{'put':'a','text':'90'},{'put':'order','text':'paid','ttl':'30d'},"
+                + "{'delete':'cart'},{'get':'a'},{'get':'cart'}],'else':[{'get':'a'}]}";
+
+        JsonNode results = json(run(body), 200).path("results");
+
+        assertThat(results.valueStream().map(each -> each.path("status").asInt() + each.path("text").asString("")))
+                .containsExactly("200100", "204", "201", "204", "20090", "404");
+        assertThat(node.get("/kv/order", ADMIN).headers().map())
+                .containsEntry("Kadmos-Version", List.of(results.path(2).path("etag").asString()))
+                .containsEntry("Kadmos-Expires-At", List.of(results.path(2).path("expiresAt").asString()));
+        assertThat(node.put("/kv/order", "", ADMIN).headers().firstValueAsLong("Kadmos-Fence"))
+                .hasValue(results.path(2).path("fence").asLong() + 1);
+        JsonNode again = json(run(body), 412);
+        assertThat(again.path("failed").findValuesAsString("key")).containsExactly("a", "order");
+        assertThat(again.path("results").path(0).path("text").asString()).isEqualTo("90");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'put':'x','text':'1','ifMatch':'*'}      | 400 | an element of
+            {'put':'untouched','text':'2'}            | 400 | at most once
+            {'put':'x'}                               | 400 | exactly one
+            {'get':'a/../b'}                          | 400 | segment
+            {'put':'x','text':'1','ttl':'keep'}       | 409 | must exist
+            {'put':'kept/x','text':'1','ttl':'1h'}    | 400 | keeps a history
+            {'put':'history/x','text':'1'}            | 403 | holds a history
+            """)
+    void appliesNothingIfAnOperationIsRefusedAndNamesIt(String operation, int status, String cause) {
+        JsonNode problem = json(run("{'then':[{'put':'untouched','text':'1'}," + operation + "]}"), status);
+
+        assertThat(problem.path("operation").asString()).isEqualTo("then[1]");
+        assertThat(problem.path("detail").asString()).contains(cause);
+        assertThat(problem.path("outcome").asString()).isEqualTo("not-applied");
+        assertThat(node.get("/kv/untouched", ADMIN).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void acceptsATransactionUpToEachLimit() {
+        String value = "v".repeat(64 << 10);
+
+        assertThat(run(list(128, i -> "{'delete':'many/" + i + "'}")).statusCode()).isEqualTo(200);
+        assertThat(json(run(list(129, i -> "{'delete':'many/" + i + "'}")), 413).path("operation").asString())
+                .isEqualTo("then[128]");
+        assertThat(run(list(7, i -> "{'put':'big/" + i + "','text':'" + value + "'}"), "Idempotency-Key: 1")
+                .statusCode()).isEqualTo(200);
+        assertThat(run(list(1, _ -> "{'put':'big/7','text':'v" + value + "'}")).statusCode()).isEqualTo(413);
+        assertThat(run(list(7, i -> "{'get':'big/" + i + "'}")).statusCode()).isEqualTo(200);
+        assertThat(json(run(list(8, i -> "{'get':'big/" + i % 7 + "'}")), 413).path("operation").asString())
+                .isEqualTo("then[7]");
+        node.put("/kv/big/large", "v".repeat(2_200_000), ADMIN);
+        assertThat(run("{'then':[{'delete':'big/0'},{'get':'big/large'}]}").statusCode()).isEqualTo(413);
+        assertThat(node.get("/kv/big/0", ADMIN).body()).isEqualTo(value);
+        assertThat(node.get("/kv/big/large", ADMIN).body()).hasSize(2_200_000);
+        assertThat(run("{'then':[{'delete':'big/large'}]}").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aRetryReturnsTheFirstResultOnlyToAClientThatMayReadIt() {
+        node.put("/kv/team/secret", "hidden", ADMIN, "Content-Type: text/plain");
+        String body = "{'then':[{'get':'team/secret'},{'put':'team/secret','text':'new'}]}";
+        String first = run(body, "Idempotency-Key: same").body();
+
+        HttpResponse<String> retry = run(body, "Idempotency-Key: same");
+
+        assertThat(retry.body()).isEqualTo(first).contains("hidden");
+        assertThat(retry.headers().firstValue("Idempotent-Replayed")).contains("true");
+        HttpResponse<String> other = node.send("POST", "/txn", "{\"then\":[{\"put\":\"team/secret\",\"text\":\"\"}]}",
+                WRITER, "Idempotency-Key: same");
+        assertThat(other.statusCode()).isEqualTo(403);
+        assertThat(other.body()).doesNotContain("hidden");
+        assertThat(run("{'then':[{'put':'team/other','text':''}]}", "Idempotency-Key: same").headers().map())
+                .doesNotContainKey("Idempotent-Replayed");
+    }
+
+    @Test
+    void needsThePermissionsOfBothListsAndOfComparedKeys() {
+        for (String refused : List.of("'else':[{'delete':'team/b'}]", "'if':[{'key':'team/b','ifNoneMatch':'*'}]")) {
+            assertThat(node.send("POST", "/txn", ("{'then':[{'put':'team/a','text':''}]," + refused + "}")
+                    .replace('\'', '"'), WRITER).statusCode()).isEqualTo(403);
+        }
+        assertThat(node.get("/kv/team/a", ADMIN).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void aQuotaJudgesTheNetGrowth() {
+        String value = "v".repeat(600);
+        node.put("/kv/quota/a", value, ADMIN);
+
+        assertThat(run("{'then':[{'put':'quota/b','text':'" + value + "'}]}").statusCode()).isEqualTo(507);
+        assertThat(run("{'then':[{'put':'quota/b','text':'" + value + "'},{'delete':'quota/a'}]}").statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void concurrentTransfersKeepTheirTotalInEveryRead() {
+        run(list(3, i -> "{'put':'accounts/" + i + "','text':'100'}"));
+
+        List<Integer> totals = IntStream.range(0, 60).boxed().gather(Gatherers.mapConcurrent(6, i -> {
+            while (true) {
+                JsonNode read = json(run(list(3, each -> "{'get':'accounts/" + each + "'}")), 200).path("results");
+                if (transfer(read, i % 3, (i + 1) % 3)) {
+                    return read.valueStream().mapToInt(each -> each.path("text").asInt()).sum();
+                }
+            }
+        })).toList();
+
+        assertThat(totals).containsOnly(300);
+        assertThat(IntStream.range(0, 3).mapToObj(i -> node.get("/kv/accounts/" + i, ADMIN).body())).containsOnly("100");
+    }
+
+    private static boolean transfer(JsonNode read, int from, int to) {
+        return run("{'if':[{'key':'accounts/%d','ifMatch':'%s'},{'key':'accounts/%d','ifMatch':'%s'}],".formatted(from,
+                read.path(from).path("etag").asString(), to, read.path(to).path("etag").asString())
+                + "'then':[{'put':'accounts/%d','text':'%d'},{'put':'accounts/%d','text':'%d'}]}".formatted(from,
+                        read.path(from).path("text").asInt() - 1, to, read.path(to).path("text").asInt() + 1))
+                .statusCode() == 200;
+    }
+
+    private static String list(int count, IntFunction<String> operation) {
+        return IntStream.range(0, count).mapToObj(operation).collect(Collectors.joining(",", "{'then':[", "]}"));
+    }
+
+    private static HttpResponse<String> run(String body, String... headers) {
+        return node.send("POST", "/txn", body.replace('\'', '"'),
+                Stream.concat(Stream.of(ADMIN), Stream.of(headers)).toArray(String[]::new));
+    }
+
+    private static JsonNode json(HttpResponse<String> response, int status) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        return JsonMapper.shared().readTree(response.body());
+    }
+}
