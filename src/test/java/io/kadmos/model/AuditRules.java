@@ -24,7 +24,8 @@ record AuditRules(List<JsonNode> lines) {
         for (Exchange exchange : exchanges) {
             boolean isRetriedCopy = exchange.request.kind() == Kind.COPY
                     && exchange.request.options().idempotencyKey() != null;
-            unexplained.stream().filter(line -> isOfRequest(line, exchange)).limit(isRetriedCopy ? 2 : 1).toList()
+            unexplained.stream().filter(line -> isOfRequest(line, exchange))
+ .limit(isRetriedCopy ? 2 : exchange.request.kind() == Kind.TRANSACTION ? exchange.request.lines().size() : 1).toList()
                     .forEach(unexplained::remove);
         }
         require(unexplained.isEmpty(), "only changes are logged as applied", unexplained + " for " + exchanges);

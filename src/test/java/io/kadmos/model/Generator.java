@@ -73,6 +73,7 @@ final class Generator {
         hasMirror = Math.floorMod(seed, 5) < 2;
         if (hasMirror) { // the other seeds keep their meaning, which the mutants rely on
             kinds.addAll(pick(List.of(List.of(Kind.KEEP, Kind.KEEP, Kind.KEEP, Kind.VALUES),
+ List.of(Kind.TRANSACTION, Kind.TRANSACTION, Kind.TRANSACTION, Kind.TRANSACTION),
                     List.of(Kind.LEASE, Kind.LEASE, Kind.LEASE, Kind.RENEW, Kind.RENEW, Kind.RELEASE, Kind.KEEP))));
         }
     }
@@ -177,7 +178,25 @@ final class Generator {
         }).with(new Options(options.token(), options.ttl(), options.condition(), null));
     }
 
+    /** Its conditions usually hold, so that its writes meet the policies. */
+    private Request transaction() {
+        List<Request> lines = Stream.generate(() -> name(false, chance(0.6))).limit(1 + random.nextInt(4)).distinct()
+                .map(key -> {
+                    Kind kind = pick(List.of(Kind.PUT, Kind.PUT, Kind.PUT, Kind.GET, Kind.DELETE, Kind.KEEP));
+                    Options own = options(kind, false);
+                    return Request.of(kind, key, kind == Kind.GET || kind == Kind.DELETE
+                            ? null
+                            : chance(0.2) ? new Text("7", 0) : text(pick(List.of(0, 300, 1_500))))
+                            .with(new Options(Tokens.ADMIN, own.ttl(), own.condition(), null));
+                }).toList();
+        return Request.of(Kind.TRANSACTION, "", null).with(options(Kind.DELETE, false)).with(lines);
+    }
+
     private Request request(Kind kind) {
+        return kind == Kind.TRANSACTION ? transaction() : plainRequest(kind);
+    }
+
+    private Request plainRequest(Kind kind) {
         boolean isDav = chance(ofDav) && List.of(Kind.GET, Kind.HEAD, Kind.PUT, Kind.DELETE, Kind.COPY, Kind.MOVE,
                 Kind.MKCOL, Kind.PROPFIND, Kind.PROPPATCH, Kind.OPTIONS).contains(kind);
         Options options = options(kind, isDav);

@@ -86,7 +86,7 @@ final class Model {
 
     /** The store has reported a write as applied. The owner is null for the node's own work. */
     synchronized void written(Exchange owner, String key, String version, Tokens atCall) {
-        if (!versions.add(version)) {
+        if (!versions.add(version + key)) {
             return; // a retry
         }
         Value before = keys.get(key);

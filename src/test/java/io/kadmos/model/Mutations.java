@@ -1,16 +1,20 @@
 package io.kadmos.model;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Written;
+import io.kadmos.dht.register.transaction.Review;
+import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.CopyService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.policy.Policy;
+import io.kadmos.service.policy.TransactionReview;
 import io.kadmos.service.value.FolderMarker;
 import io.kadmos.service.value.Lease;
 
@@ -73,6 +77,11 @@ public final class Mutations {
     /** A put with ttl=keep stores a value that never expires. */
     public static boolean keepsExpiry(WriteOptions options) {
         return false;
+    }
+
+    /** A transaction obeys no policy. */
+    public static List<Transaction.Step> review(TransactionReview review, Review.Draft draft) {
+        return draft.steps();
     }
 
     /** Prints the first seed from the first argument on that breaks a rule, and tries as many as the second says. */

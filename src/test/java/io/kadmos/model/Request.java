@@ -24,7 +24,9 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
         // Writes of one or more keys
         DELETE, COPY, MOVE, BATCH, IMPORT,
         // A listing with values, a PUT with ttl=keep, and the requests for leases
-        VALUES, KEEP, LEASE, RENEW, RELEASE;
+        VALUES, KEEP, LEASE, RENEW, RELEASE,
+        // Its lines are the list "then", and their conditions the list "if"
+        TRANSACTION;
 
         boolean isLock() {
             return this == LOCK || this == LEASE;
@@ -80,7 +82,7 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
 
     /** The operations on single keys or folders. */
     List<Request> operations() {
-        return kind == Kind.BATCH ? lines : List.of(this);
+        return kind == Kind.BATCH || kind == Kind.TRANSACTION ? lines : List.of(this);
     }
 
     String route() {

@@ -27,6 +27,11 @@ record ResponseRules(Exchange exchange, Retries retries) {
             case OPTIONS, PROPPATCH -> require(exchange.status() != 0, "only a download breaks off", exchange);
             case IMPORT -> checkImport();
             case BATCH -> checkBatch();
+            case TRANSACTION -> {
+                if (new TransactionRules(exchange).hasRunThen()) {
+                    checkLines(TransactionRules.results(exchange));
+                }
+            }
             default -> check(request, exchange.status(), exchange.status() < 400 || exchange.status() == 423
                     ? JsonMapper.shared().createObjectNode()
                     : JsonMapper.shared().readTree(exchange.response.join().body()), exchange.changes);
@@ -46,7 +51,10 @@ record ResponseRules(Exchange exchange, Retries retries) {
             require(exchange.changes.isEmpty(), "an error with not-applied has changed nothing", exchange);
             return;
         }
-        List<JsonNode> results = exchange.response.join().body().lines().map(JsonMapper.shared()::readTree).toList();
+        checkLines(exchange.response.join().body().lines().map(JsonMapper.shared()::readTree).toList());
+    }
+
+    private void checkLines(List<JsonNode> results) {
         require(results.size() == exchange.request.lines().size(), "each line has a result", exchange);
         for (int i = 0; i < results.size(); i++) {
             Request line = exchange.request.lines().get(i);

@@ -17,13 +17,20 @@ final class Retries {
     void applied(Exchange exchange, Change change) {
         Request request = exchange.request;
         String id = request.options().idempotencyKey();
+        if (id != null && request.kind() == Request.Kind.TRANSACTION && exchange.changes.isEmpty()) {
+            require(id, exchange, change);
+        }
         // Exception: requests for folders ignore the header.
         if (id != null && change.key().equals(request.kind().isTransfer() ? request.destination() : request.key())
                 && !(request.isDav() && change.key().endsWith("/"))) {
-            Instant earlier = applied.put(id, change.time());
-            Violation.require(earlier == null || earlier.plus(RECOGNIZED).isBefore(change.time()),
-                    "a retry is applied at most once", exchange);
+            require(id, exchange, change);
         }
+    }
+
+    private void require(String id, Exchange exchange, Change change) {
+        Instant earlier = applied.put(id, change.time());
+        Violation.require(earlier == null || earlier.plus(RECOGNIZED).isBefore(change.time()),
+                "a retry is applied at most once", exchange);
     }
 
     boolean isRecognized(Request operation, Instant now) {

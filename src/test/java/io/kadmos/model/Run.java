@@ -1,5 +1,6 @@
 package io.kadmos.model;
 
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import static io.kadmos.model.Violation.require;
 
 import java.time.Duration;
@@ -17,9 +18,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.Written;
+import io.kadmos.dht.register.transaction.TransactionOutcome;
 import io.kadmos.model.Request.Kind;
 import io.kadmos.model.Step.Fault;
 import io.kadmos.problem.Problem;
@@ -210,7 +213,7 @@ final class Run {
 
     private void respond(Exchange exchange, Waiting waiting) {
         StoreGate.Call call = waiting.call;
-        exchange.writes += call.written() == null ? 0 : 1;
+        exchange.writes += call.written().isEmpty() ? 0 : 1;
         int due = exchange.step.call();
         boolean isDue = due < 0 ? exchange.writes >= -due : exchange.calls++ >= due;
         Fault fault = isDue && isAffected(exchange, call) ? exchange.step.fault() : Fault.NONE;
@@ -231,12 +234,15 @@ final class Run {
         return switch (exchange.step.fault()) {
             case NONE, STOP -> true;
             case NO_QUORUM -> !exchange.hasMetFault;
-            case DISK_FULL -> call.written() != null && !call.isDelete();
-            case UNKNOWN -> call.written() != null && !exchange.hasMetFault;
+            case DISK_FULL -> !call.written().isEmpty() && !call.isDelete();
+            case UNKNOWN -> !call.written().isEmpty() && !exchange.hasMetFault;
         };
     }
 
     private static Object unknown(Object outcome) {
+        if (outcome instanceof Committed) {
+            return new TransactionOutcome.Unknown();
+        }
         return outcome instanceof Written written
                 ? new OutcomeUnknown(written.applied().version(), OpId.once(0), OutcomeUnknown.Cause.TIMEOUT)
                 : outcome;
@@ -244,16 +250,19 @@ final class Run {
 
     private Object apply(Waiting waiting) {
         StoreGate.Call call = waiting.call;
-        if (call.written() == null) {
+        if (call.written().isEmpty()) {
             return call.run().get();
         }
         synchronized (model) {
-            noting(() -> model.reconcile(call.written()));
+            noting(() -> call.written().forEach(model::reconcile));
             Object outcome = call.run().get();
-            if (outcome instanceof Written written) {
-                noting(() -> model.written(call.owner(), call.written(), written.applied().version().text(),
-                        waiting.tokens));
-            }
+            Optional<Version> version = switch (outcome) {
+                case Written written -> Optional.of(written.applied().version());
+                case Committed committed -> TransactionRules.versionOf(committed, call.written());
+                default -> Optional.empty();
+            };
+            version.ifPresent(each -> call.written()
+                    .forEach(key -> noting(() -> model.written(call.owner(), key, each.text(), waiting.tokens))));
             return outcome;
         }
     }

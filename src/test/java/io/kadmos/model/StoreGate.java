@@ -33,9 +33,9 @@ final class StoreGate {
      * A call that has not reached the node yet.
      *
      * @param owner null for the node's own work
-     * @param written null unless the call is a write
+     * @param written the keys that the call writes
      */
-    record Call(Exchange owner, String written, boolean isDelete, Supplier<Object> run,
+    record Call(Exchange owner, List<String> written, boolean isDelete, Supplier<Object> run,
             CompletableFuture<Object> result) {}
 
     StoreGate(Function<CompletableFuture<?>, Object> await) {
@@ -50,11 +50,15 @@ final class StoreGate {
         return proxy(Node.class, invocation -> {
             String name = invocation.getMethod().getName();
             if (name.equals("write")) {
-                return hold(real, invocation, invocation.<Key>getArgument(0).text(),
+                return hold(real, invocation, List.of(invocation.<Key>getArgument(0).text()),
                         invocation.<Mutation>getArgument(1).effect() instanceof Mutation.Effect.Delete);
             }
             if (READS.contains(name) || (name.equals("list") && invocation.getArgument(0) instanceof KeyRanges)) {
-                return hold(real, invocation, null, false);
+                return hold(real, invocation, List.of(), false);
+            }
+            if (name.equals("transact")) {
+                return new GatedTransaction(await, call -> receiver.accept(call), invocation.getArgument(1))
+                        .start(review -> real.transact(invocation.getArgument(0), review, invocation.getArgument(2)));
             }
             Object result = invoke(real, invocation);
             return result instanceof Upload upload ? around(upload, invocation.getArgument(0)) : result;
@@ -63,11 +67,11 @@ final class StoreGate {
 
     private Upload around(Upload real, Key key) {
         return proxy(Upload.class, invocation -> invocation.getMethod().getName().equals("commit")
-                ? hold(real, invocation, key.text(), false)
+                ? hold(real, invocation, List.of(key.text()), false)
                 : invoke(real, invocation));
     }
 
-    private CompletableFuture<Object> hold(Object real, InvocationOnMock invocation, String written, boolean isDelete) {
+    private CompletableFuture<Object> hold(Object real, InvocationOnMock invocation, List<String> written, boolean isDelete) {
         Call call = new Call(OWNER.get(), written, isDelete,
                 () -> await.apply((CompletableFuture<?>) invoke(real, invocation)), new CompletableFuture<>());
         receiver.accept(call);

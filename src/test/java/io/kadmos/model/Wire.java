@@ -42,6 +42,7 @@ record Wire(Exchange exchange, String run, String backup) {
             query.add("ttl=" + request.options().ttl().toSeconds());
         }
         return switch (request.kind()) {
+            case TRANSACTION -> "/txn";
             case EXPORT -> "/cluster/export";
             case IMPORT -> "/cluster/import";
             case LIST, VALUES, BATCH -> "/kv/";
@@ -54,7 +55,9 @@ record Wire(Exchange exchange, String run, String backup) {
         HttpRequest.Builder http = HttpRequest.newBuilder()
                 .method(method(request.kind()), HttpRequest.BodyPublishers.ofString(body(request)))
                 .header("Authorization", "Bearer the-token-of-" + request.options().token());
-        conditions(request, "If-Match", "If-None-Match", "Idempotency-Key").forEach(http::header);
+        Map<String, String> headers = conditions(request, "If-Match", "If-None-Match", "Idempotency-Key");
+        headers.keySet().removeIf(name -> request.kind() == Kind.TRANSACTION && name.startsWith("If-"));
+        headers.forEach(http::header);
         return switch (request.kind()) {
             case COPY, MOVE -> http.header("Destination", request.route() + request.destination()).header("Overwrite",
                     request.keepsExisting() ? "F" : "T");
@@ -71,7 +74,7 @@ record Wire(Exchange exchange, String run, String backup) {
             case LIST, VALUES, EXPORT -> "GET";
             case KEEP -> "PUT";
             case LEASE -> "LOCK";
-            case ADD, APPEND, TOUCH, BATCH, IMPORT, RENEW, RELEASE -> "POST";
+            case ADD, APPEND, TOUCH, BATCH, IMPORT, RENEW, RELEASE, TRANSACTION -> "POST";
             default -> kind.name();
         };
     }
@@ -91,22 +94,37 @@ record Wire(Exchange exchange, String run, String backup) {
 
     private String body(Request request) {
         return switch (request.kind()) {
-            case BATCH -> request.lines().stream().map(this::line).collect(Collectors.joining("\n"));
+            case BATCH -> request.lines().stream()
+                    .map(line -> line(line, conditions(line, "ifMatch", "ifNoneMatch", "idempotencyKey")))
+                    .map(JsonMapper.shared()::writeValueAsString).collect(Collectors.joining("\n"));
+            case TRANSACTION -> transaction(request.lines());
             case IMPORT -> backup;
             case PROPPATCH -> PROPERTIES;
             default -> request.body() == null ? "" : request.body().whole();
         };
     }
 
-    private String line(Request line) {
-        Map<String, String> fields = conditions(line, "ifMatch", "ifNoneMatch", "idempotencyKey");
-        fields.put(line.kind().name().toLowerCase(Locale.ROOT), line.key());
+    private String transaction(List<Request> lines) {
+        List<Map<String, String>> comparisons = new ArrayList<>();
+        for (Request line : lines) {
+            Map<String, String> fields = conditions(line, "ifMatch", "ifNoneMatch", "idempotencyKey");
+            if (!fields.isEmpty()) {
+                fields.put("key", line.key());
+                comparisons.add(fields);
+            }
+        }
+        return JsonMapper.shared().writeValueAsString(Map.of("if", comparisons, "then",
+                lines.stream().map(line -> line(line, new LinkedHashMap<>())).toList()));
+    }
+
+    private static Map<String, String> line(Request line, Map<String, String> fields) {
+        fields.put(method(line.kind()).toLowerCase(Locale.ROOT), line.key());
         if (line.body() != null) {
             fields.put("text", line.body().whole());
         }
-        if (line.options().ttl() != null) {
-            fields.put("ttl", line.options().ttl().toSeconds() + "s");
+        if (line.kind() == Kind.KEEP || line.options().ttl() != null) {
+            fields.put("ttl", line.kind() == Kind.KEEP ? "keep" : line.options().ttl().toSeconds() + "s");
         }
-        return JsonMapper.shared().writeValueAsString(fields);
+        return fields;
     }
 }
