@@ -60,7 +60,7 @@ final class ForeignParameters {
             case "expiration", "expirationttl" -> when(!WITHOUT_EXPIRY.contains(method), EXPIRY);
             case "lease" -> when(!WITHOUT_EXPIRY.contains(method) && !method.equals("LOCK"), EXPIRY);
             case "atomic" -> when(request.getRequestURI().equals(KeyPath.PREFIX) && !is(OFF, name, query),
-                    "a batch is not atomic, so keep what must change together in one key, and write it with If-Match");
+                    "a batch is not atomic, so send a transaction to POST /txn");
             default -> null;
         };
     }
