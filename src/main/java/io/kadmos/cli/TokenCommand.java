@@ -37,7 +37,7 @@ final class TokenCommand implements Action {
 
         private static final int TOKEN_BYTES = 32;
         private static final Set<String> OF_KEYS = Set.of("read", "write", "delete");
-        private static final Set<String> OF_CLUSTER = Set.of("backup", "admin");
+        private static final Set<String> OF_CLUSTER = Set.of("monitor", "backup", "admin");
 
         @Parameters(arity = "0..1", paramLabel = "NAME", description = "The token's name in logs. Default: client.")
         String name = "client";
@@ -47,7 +47,7 @@ final class TokenCommand implements Action {
         List<String> prefixes = List.of("");
 
         @Option(names = "--allow", split = ",", paramLabel = "PERMISSION",
-                description = "Any of read, write, delete, backup and admin. Default: read,write,delete.")
+                description = "Any of read, write, delete, monitor, backup and admin. Default: read,write,delete.")
         List<String> permissions = List.of("read", "write", "delete");
 
         @Option(names = "--json", description = "Print the result as JSON.")
@@ -86,11 +86,12 @@ final class TokenCommand implements Action {
             }
             for (String permission : permissions) {
                 if (!OF_KEYS.contains(permission) && !OF_CLUSTER.contains(permission)) {
-                    throw Failure.usage("--allow must be read, write, delete, backup or admin, not \"" + permission
-                            + "\"");
+                    throw Failure.usage("--allow must be read, write, delete, monitor, backup or admin, not \""
+                            + permission + "\"");
                 }
                 if (OF_CLUSTER.contains(permission) && !prefixes.equals(List.of(""))) {
-                    throw Failure.usage(permission + " reveals all keys, so it must not be combined with --prefix");
+                    throw Failure.usage(permission + " covers the whole cluster, so it must not be combined with"
+                            + " --prefix");
                 }
             }
         }
