@@ -22,8 +22,8 @@ import io.kadmos.client.internal.Nodes;
 import io.kadmos.format.Durations;
 
 /**
- * {@code kadmos lock}. The lease counts as lost a third of its TTL before it can expire. The command gets the first half
- * of that time to end after SIGTERM, and SIGKILL has the second half to take effect.
+ * {@code kadmos lock}. The lease counts as lost a third of its TTL before it can expire. The command gets the first
+ * half of that time to end after SIGTERM, and SIGKILL has the second half to take effect.
  */
 @Command(description = "Run a command while holding a lock, and return the command's exit code.", footer = {
         "%nThe command finds the fencing token in KADMOS_FENCE. If the lock cannot be renewed, the command",

@@ -167,7 +167,8 @@ final class Batch {
             ClientFailure rejection = new ClientFailure(status, type, detail);
             boolean isSettled = status == 412 && isRecognized
                     && Request.namesVersion(operation.line().text("ifMatch"));
-            return failed(mayBeApplied && operation.isWrite() && !isSettled ? rejection.withUnknownOutcome() : rejection);
+            return failed(
+                    mayBeApplied && operation.isWrite() && !isSettled ? rejection.withUnknownOutcome() : rejection);
         }
     }
 }

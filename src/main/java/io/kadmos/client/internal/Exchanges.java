@@ -13,7 +13,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -36,8 +35,11 @@ public final class Exchanges {
     private static final int MAX_ERROR_PAGE_BYTES = 8 << 10;
     /** In the words of Tomcat, nginx and Go. */
     private static final Pattern TLS_REQUIRED = Pattern.compile("requires TLS|to HTTPS port|to an HTTPS server");
-    /** The first version of Java whose client can be shut down. Before it, the client ends when it is unreachable. */
-    private static final int JAVA_WITH_SHUTDOWN = 21;
+    /**
+     * The client of Java 17 has no shutdown, and ends when it is unreachable. Before 17.0.17, it also hangs if a node
+     * rejects a request with {@code Expect: 100-continue} (JDK-8286171).
+     */
+    private static final boolean HAS_RECENT_CLIENT = Runtime.version().feature() >= 21;
 
     private final HttpClient client;
     private final Supplier<Optional<String>> token;
@@ -55,7 +57,7 @@ public final class Exchanges {
     /** Ends the client's thread. The JVM would otherwise wait 300 ms at exit, because that thread is in native code. */
     public void close() {
         isClosed = true;
-        if (Runtime.version().feature() >= JAVA_WITH_SHUTDOWN) {
+        if (HAS_RECENT_CLIENT) {
             try {
                 HttpClient.class.getMethod("shutdownNow").invoke(client);
             } catch (ReflectiveOperationException e) {
@@ -79,10 +81,10 @@ public final class Exchanges {
         token.get().ifPresent(text -> builder.header("Authorization", "Bearer " + text));
         Request.Body body = request.body();
         builder.method(request.method(), publisher(body, attempt))
-                .expectContinue(body != null && (body.length() < 0 || body.length() > SMALL_BODY_BYTES));
+                .expectContinue(HAS_RECENT_CLIENT && body != null
+                        && (body.length() < 0 || body.length() > SMALL_BODY_BYTES));
         HttpResponse<InputStream> response = await(builder.build(), attempt);
-        // Java 17 discards the body of a response that rejects "Expect: 100-continue".
-        InputStream content = Objects.requireNonNullElseGet(response.body(), InputStream::nullInputStream);
+        InputStream content = response.body();
         boolean mayRequireTls = response.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST
                 && response.sslSession().isEmpty()
                 && !response.headers().firstValue("Content-Type").orElse("").contains("json");

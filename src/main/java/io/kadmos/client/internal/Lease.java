@@ -99,10 +99,13 @@ public final class Lease {
         if (response.status() == 423) {
             return Optional.empty();
         }
-        String fence = String.valueOf(response.confirmedBy("Kadmos-Fence").header("Kadmos-Fence"));
-        String id = response.header("Kadmos-Lease");
+        String id = response.confirmedBy("Kadmos-Version").header("Kadmos-Lease");
+        String fence = response.header("Kadmos-Fence");
         if (id == null) {
             throw new Response.TooOld("a renewing lock");
+        }
+        if (fence == null) { // a node omits the token of a write that many others have already followed
+            throw new IOException("the response has no fencing token");
         }
         return Optional.of(new Grant(id, Long.parseLong(fence), requestedAt));
     }

@@ -128,9 +128,6 @@ public final class Response implements Closeable {
 
     /** Explains an error that does not come from a node. */
     private String describeStatus() {
-        if (String.valueOf(header("Content-Type")).startsWith("application/problem+json")) {
-            return "the node rejected the request with status " + status; // Java 17 has discarded the body
-        }
         return "the response has status " + status + "; " + switch (status) {
             case 413 -> "a proxy at " + url + " must allow larger request bodies (client_max_body_size in nginx)";
             case 301, 302, 303, 307, 308 -> url + " redirects to " + header("Location")
