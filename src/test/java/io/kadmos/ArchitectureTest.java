@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -44,6 +46,9 @@ final class ArchitectureTest {
     private static final String ROOT = "io.kadmos";
     private static final String DHT = "io.kadmos.dht..";
     private static final String MACHINE = "io.kadmos.platform..";
+    private static final String CLIENT = "io.kadmos.client";
+    private static final DescribedPredicate<JavaClass> IN_CLIENT_JAR = named("in the client's jar",
+            Pattern.compile("io\\.kadmos\\.(client\\..*|format\\.(Json|DotSegments)(\\$.*)?)"));
 
     /** The permitted imports between packages, read from the table in dependencies.md. */
     private static final List<Row> TABLE = Row.read(Path.of("docs/internals/dependencies.md"));
@@ -109,6 +114,28 @@ final class ArchitectureTest {
             .resideInAnyPackage("io.kadmos.service..", "io.kadmos.access..")
             .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", "org.springframework.web..",
                     "org.springframework.http..", "io.kadmos.http..");
+
+    /** The client's jar has only these classes of the project, and one library. */
+    @ArchTest
+    static final ArchRule clientKnowsOnlyTheJdkAndAJsonParser = classes().that(IN_CLIENT_JAR).should()
+            .onlyDependOnClassesThat(IN_CLIENT_JAR
+                    .or(resideInAnyPackage("java..", "javax.net..", "tools.jackson.core..", "org.jspecify..")));
+
+    /** Programs compile against these members, so a line may be added to the file, but never changed or removed. */
+    @ArchTest
+    static void theClientsApiIsTheRecordedOne(JavaClasses shipped) throws IOException {
+        List<String> api = shipped.stream().filter(type -> type.getPackageName().equals(CLIENT))
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .flatMap(type -> type.getMembers().stream())
+                .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+                .map(member -> member instanceof JavaMethod method
+                        ? method.reflect().toGenericString()
+                        : member.getFullName())
+                .map(line -> line.replaceAll("^public |(java\\.[a-z.]+|io\\.kadmos\\.client\\.)(?=[A-Z])", ""))
+                .toList();
+        assertThat(api).noneMatch(line -> line.contains("io.kadmos"))
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Path.of("src/test/resources/client-api.txt")));
+    }
 
     /** A class that is added here needs its assumptions checked in {@code TomcatInternalsIT}. */
     @ArchTest

@@ -77,7 +77,10 @@ final class CliTest {
             "put k v --if-match é | visible ASCII", "get k --retry-for 601 | between 0 and 600",
             "backup missing --keep 1 | existing directory", "token create --allow root | not \"root\"",
             "token create --allow backup --prefix a | must not be combined", "watch --values | requires --json",
-            "drain --url http://a,http://b | NODE is required"})
+            "drain --url http://a,http://b | NODE is required", "lock k true | must follow the argument --",
+            "lock k ls -h | nothing was run", "lock k --ttl soon -- true | --ttl must be a duration",
+            "token create --allow monitor --prefix a | must not be combined",
+            "lock k --ttl 10ms -- true | between 1 second"})
     void aUsageErrorNamesItsCause(String arguments, String cause) {
         Invocation result = Invocation.of(Map.of(), arguments.split(" "));
         assertThat(result.exitCode()).isEqualTo(2);
