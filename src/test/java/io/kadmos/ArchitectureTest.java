@@ -48,7 +48,7 @@ final class ArchitectureTest {
     private static final String MACHINE = "io.kadmos.platform..";
     private static final String CLIENT = "io.kadmos.client";
     private static final DescribedPredicate<JavaClass> IN_CLIENT_JAR = named("in the client's jar",
-            Pattern.compile("io\\.kadmos\\.(client\\..*|format\\.(Json|DotSegments)(\\$.*)?)"));
+            Pattern.compile("(\\[L)?io\\.kadmos\\.(client\\..*|format\\.(Json|DotSegments)(\\$.*)?)"));
 
     /** The permitted imports between packages, read from the table in dependencies.md. */
     private static final List<Row> TABLE = Row.read(Path.of("docs/internals/dependencies.md"));
