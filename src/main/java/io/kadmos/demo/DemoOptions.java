@@ -47,8 +47,8 @@ public record DemoOptions(Optional<Integer> nodes, int k, Optional<Integer> zone
     private static final int DEFAULT_K = 3;
 
     private enum Option {
-        NODES("--nodes", GATEWAYS, MAX_NODES), K("--k", 1, 256), ZONES("--zones", 0, MAX_ZONES),
-        PORT_OFFSET("--port-offset", 0, 50_000);
+        NODES("--nodes", GATEWAYS, MAX_NODES), K("--k", 1, 256), ZONES("--zones", 0,
+                MAX_ZONES), PORT_OFFSET("--port-offset", 0, 50_000);
 
         private final String flag;
         private final int min;

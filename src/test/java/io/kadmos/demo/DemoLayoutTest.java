@@ -58,7 +58,8 @@ final class DemoLayoutTest {
     void givesEveryNodeOfANewDemoASlotOfItsOwn() {
         DemoLayout layout = layout();
         assertThat(IntStream.rangeClosed(1, DemoOptions.MAX_NODES)
-                .mapToObj(number -> layout.scale().slots().slotOf(Id.ofNode(layout.cluster(), DemoLayout.name(number)))))
+                .mapToObj(
+                        number -> layout.scale().slots().slotOf(Id.ofNode(layout.cluster(), DemoLayout.name(number)))))
                 .doesNotHaveDuplicates();
     }
 
