@@ -64,6 +64,7 @@ public final class Cli {
         commands.put("drain", DrainCommand::new);
         commands.put("remove-node", RemoveNodeCommand::new);
         commands.put("recover", RecoverCommand::new);
+        commands.put("init", InitCommand::new);
         commands.put("token", TokenCommand::new);
         commands.put("login", LoginCommand::new);
         commands.put("whoami", WhoamiCommand::new);

@@ -109,6 +109,9 @@ final class ArchiveIT {
             assertThat(first.process().exitValue()).isEqualTo(143);
             assertThat(first.output()).contains("stopped");
             assertThat(client(ports.get(1), "get 'a key'")).isEqualTo("* $HOME");
+            assertThat(run("JAVA_TOOL_OPTIONS=-XX:AOTMode=on kadmos --version")).as("the client uses its cache")
+                    .contains("Kadmos ");
+            assertThat(run("bash -x current/bin/kadmos --version")).containsPattern("AOTCache=.*/client-");
             assertThat(client(ports.get(2), "get missing || echo status $?")).contains("status 3");
         }
 

@@ -1,0 +1,149 @@
+package io.kadmos.cli;
+
+import java.time.LocalDate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.util.FileSystemUtils;
+
+/** The directory that {@code kadmos init} writes. All its files are private, and none is ever overwritten. */
+record ClusterFiles(Path directory) {
+
+    static final String CLIENT_SETTINGS = "admin.env";
+    private static final String AUTHORITY = "ca.p12";
+    private static final String SECRET = "cluster.secret";
+    private static final String SEEDS = "cluster.seeds";
+    private static final int SECRET_BYTES = 32;
+
+    /** Writes a new cluster. The directory appears only when it is complete. */
+    void create(List<String> hosts) throws IOException {
+        writeDirectory(directory, draft -> {
+            CertificateAuthority authority = CertificateAuthority.create(draft.resolve(AUTHORITY));
+            restrict(authority.file());
+            String token = newSecret();
+            write(draft.resolve("ca.crt"), authority.certificate());
+            write(draft.resolve(SECRET), newSecret() + "\n");
+            write(draft.resolve(SEEDS), each(hosts, "%s:7400") + "\n");
+            write(draft.resolve(CLIENT_SETTINGS), """
+                    export KADMOS_URL=%s
+                    export KADMOS_CA_FILE='%s'
+                    export KADMOS_TOKEN=%s
+                    """.formatted(each(hosts, "https://%s:8080"),
+                    directory.resolve("ca.crt").toString().replace("'", "'\\''"), token));
+            for (String host : hosts) {
+                writeDirectory(draft.resolve(host), node -> {
+                    new ClusterFiles(draft).writeNode(node, host, hosts);
+                    write(node.resolve("tokens.yaml"), tokens(token));
+                });
+            }
+        });
+    }
+
+    /** Writes a node that joins later. It gets no tokens file, because the first one may have revoked tokens by now. */
+    void add(String host) throws IOException {
+        writeDirectory(directory.resolve(host), node -> writeNode(node, host, List.of()));
+    }
+
+    /** Issues a new certificate for a node, and returns its file. */
+    Path renew(String host, LocalDate today) throws IOException {
+        Path file = directory.resolve(host).resolve("tls-" + today + ".pem");
+        write(file, authority().issue(host));
+        return file;
+    }
+
+    /** Whether the directory has the files from which nodes are made. */
+    boolean isOfCluster() {
+        return Stream.of(AUTHORITY, SECRET, SEEDS).map(directory::resolve).allMatch(Files::isRegularFile);
+    }
+
+    private CertificateAuthority authority() {
+        return new CertificateAuthority(directory.resolve(AUTHORITY));
+    }
+
+    private void writeNode(Path node, String host, List<String> initialMembers) throws IOException {
+        write(node.resolve("tls.pem"), authority().issue(host));
+        write(node.resolve("application.yml"), """
+                # The settings of %1$s, for /etc/kadmos. "kadmos serve --help" describes every setting.
+                kadmos:
+                  node:
+                    name: "%1$s"
+                    data-dir: /var/lib/kadmos
+                  cluster:
+                    secret: "%2$s"
+                    initial-members: "%3$s"
+                  peer:
+                    seeds: "%4$s"
+                  http:
+                    auth:
+                      mode: token
+                      tokens-file: /etc/kadmos/tokens.yaml
+
+                server.ssl.bundle: web
+                spring.ssl.bundle:
+                  pem.web:
+                    reload-on-update: true
+                    keystore:
+                      certificate: file:/etc/kadmos/tls.pem
+                      private-key: file:/etc/kadmos/tls.pem
+                """.formatted(host, read(SECRET), String.join(",", initialMembers), read(SEEDS)));
+    }
+
+    private static String tokens(String token) {
+        return """
+                # "kadmos token create" prints further entries. Keep this file the same on all nodes.
+                tokens:
+                  - name: admin
+                    sha256: "%s"
+                    rules:
+                      - prefix: ""
+                        allow: [read, write, delete, admin]
+                """.formatted(HexFormat.of().formatHex(TokenCommand.digest("SHA-256", token)));
+    }
+
+    private String read(String name) throws IOException {
+        return Files.readString(directory.resolve(name)).replace("\uFEFF", "").strip();
+    }
+
+    private static String each(List<String> hosts, String format) {
+        return hosts.stream().map(format::formatted).collect(Collectors.joining(","));
+    }
+
+    private static String newSecret() {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        return HexFormat.of().formatHex(secret);
+    }
+
+    @FunctionalInterface
+    private interface Contents {
+        void writeTo(Path directory) throws IOException;
+    }
+
+    /** Java creates temporary directories private, so no other user can open a file before it is restricted. */
+    private static void writeDirectory(Path target, Contents contents) throws IOException {
+        Path draft = Files.createTempDirectory(target.getParent(), ".kadmos-init");
+        try {
+            contents.writeTo(draft);
+            Files.move(draft, target);
+        } finally {
+            FileSystemUtils.deleteRecursively(draft);
+        }
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        restrict(Files.createFile(file));
+        Files.writeString(file, text);
+    }
+
+    private static void restrict(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+}

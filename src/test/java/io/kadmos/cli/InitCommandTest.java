@@ -1,0 +1,50 @@
+package io.kadmos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what {@code kadmos init} refuses. {@code InstallationIT} runs nodes with its files. */
+final class InitCommandTest {
+
+    @TempDir
+    private Path directory;
+    private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"host:8080", "../up", "a,dns:other", "::1", "1.2.3", "1.2.3.256", "under_score", "a A"})
+    void rejectsAnInvalidHostAndWritesNothing(String hosts) {
+        assertThat(run(directory.resolve("cluster"), hosts)).isEqualTo(Failure.USAGE);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void overwritesNothing() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "--add 192.0.2.100")).isEqualTo(Failure.FAILED);
+        assertThat(run(cluster, "192.0.2.100")).as("%s", errors).isZero();
+        String certificate = Files.readString(cluster.resolve("192.0.2.100/tls.pem"));
+
+        assertThat(Stream.of("192.0.2.100", "--add other 192.0.2.100", "--renew other", "--renew 192.0.2.100")
+                .map(arguments -> run(cluster, arguments))).containsExactly(1, 1, 1, 0);
+
+        assertThat(cluster.resolve("192.0.2.100/tls.pem")).hasContent(certificate);
+        assertThat(cluster.resolve("other")).doesNotExist();
+    }
+
+    private int run(Path cluster, String arguments) {
+        return Cli.run(
+                Stream.concat(Stream.of("init", "--dir", cluster.toString()), Stream.of(arguments.split(" "))).toList(),
+                new Terminal(InputStream.nullInputStream(), OutputStream.nullOutputStream(), errors, Map.of(), false));
+    }
+}
