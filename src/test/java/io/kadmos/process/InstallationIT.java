@@ -1,5 +1,6 @@
 package io.kadmos.process;
 
+import org.junit.jupiter.api.condition.OS;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
