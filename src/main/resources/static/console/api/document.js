@@ -16,7 +16,9 @@ export function forViewer(served) {
     delete item[MORE];
   }
   const { Key } = spec.components.parameters;
-  for (const { operation } of operationsOf({ paths: [spec.paths['/kv/{key}']] })) {
+  const keys = spec.paths['/kv/{key}'];
+  delete keys.parameters; // each operation gets the key as its first parameter, with its own example
+  for (const { operation } of operationsOf({ paths: [keys] })) {
     operation.parameters = [{ ...Key, example: operation['x-example']?.key ?? Key.example }, ...operation.parameters ?? []];
     const { '*/*': any, ...specific } = operation.requestBody?.content ?? {};
     if (any) { // a request needs a real type, and the first one is preselected

@@ -23,12 +23,16 @@ function readable(text, type) {
   }
 }
 
-/** The console has its own heading and sign-in. */
+/** Leaves out the heading and the sign-in, which the console has, and corrects how bodies are shown. */
 function consolePlugin() {
   const nothing = () => null;
   return {
     components: { InfoContainer: nothing, ServersContainer: nothing, AuthorizeBtnContainer: nothing, authorizeOperationBtn: nothing },
     wrapComponents: { responseBody: textBody },
+    afterLoad({ fn }) { // the viewer takes lines of JSON for JSON, and would put their example in quotes
+      const sample = fn.getSampleSchema;
+      fn.getSampleSchema = (schema, type, ...rest) => sample(schema, type === 'application/x-ndjson' ? 'text/plain' : type, ...rest);
+    },
   };
 }
 

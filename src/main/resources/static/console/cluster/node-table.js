@@ -21,7 +21,7 @@ export function showNodes(placement, nodes, controls) {
       make('td', {}, statePill(node)),
       hasControls && make('td', {}, controls.buttons(node)),
       hasZones && make('td', {}, shares.get(node.id)?.zone),
-      make('td', {}, make('span', { class: 'measure' }, bar(node.slots / most), make('span', { class: 'slots' }, number(node.slots)))),
+      make('td', {}, make('span', { class: 'measure' }, bar(node.slots / most), make('span', {}, number(node.slots)))),
       figure(number(shares.get(node.id)?.fairSlots ?? 0)),
       figure(space(node, 'usedBytes')),
       figure(space(node, 'reclaimableBytes')),

@@ -25,14 +25,14 @@ function showHealth(cluster, nodes) {
       figure('Disk in use', size(nodes.reduce((sum, node) => sum + (node.storage?.usedBytes ?? 0), 0)))));
 }
 
-openPage('Cluster', () => {
+openPage('Cluster', identity => {
   const controls = new DemoControls(() => feed.refreshSoon());
   const feed = new ClusterFeed(({ cluster, nodes, demo }) => {
-    element('viewpoint').textContent = `The cluster “${cluster.cluster.name}”, as ${cluster.self.name} sees it.`;
+    element('viewpoint').textContent = `The cluster “${cluster.cluster.name}”, seen from ${cluster.self.name}.`;
     controls.show(demo);
     showHealth(cluster, nodes);
     showNodes(cluster.placement, nodes, controls);
     return loadUsage();
   });
-  feed.start(showEvent);
+  feed.start(identity, showEvent);
 });

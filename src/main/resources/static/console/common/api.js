@@ -108,7 +108,7 @@ export async function succeeded(response) {
     return response;
   }
   const problem = await response.json().catch(() => null); // a proxy may return its own error page
-  throw Object.assign(new Error(problem?.detail ?? `HTTP status ${response.status}`), { status: response.status });
+  throw Object.assign(new Error(problem?.detail ?? `the request failed with the status ${response.status}`), { status: response.status });
 }
 
 /** The request path of a key. */

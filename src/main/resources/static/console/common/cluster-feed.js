@@ -15,12 +15,12 @@ export class ClusterFeed {
   /** @param onState receives the cluster's status, its nodes, and the demo or null; the next poll waits for its result */
   constructor(onState) {
     this.onState = onState;
-    this.isDemo = true;
     this.isDue = false;
   }
 
   /** @param onEvent receives each message of the event stream */
-  start(onEvent = () => {}) {
+  start(identity, onEvent = () => {}) {
+    this.isDemo = identity.may('admin'); // any other token would get 403, and an entry in the audit log
     this.poll();
     this.listen(onEvent);
   }
@@ -60,7 +60,10 @@ export class ClusterFeed {
     try {
       return this.isDemo ? await get('/demo') : null;
     } catch (problem) {
-      this.isDemo = problem.status !== 403 && problem.status !== 404;
+      if (problem.status !== 404) {
+        throw problem;
+      }
+      this.isDemo = false;
       return null;
     }
   }

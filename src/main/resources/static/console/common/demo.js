@@ -23,12 +23,12 @@ export class DemoControls {
       return;
     }
     const { nodes, maxNodes, suggestedNodes } = demo;
-    const size = [suggestedNodes, maxNodes].find(each => each > nodes.length + 1);
+    const missing = suggestedNodes - nodes.length;
     redraw(element('demo'),
       make('div', { class: 'row' },
         make('strong', { class: 'grow' }, `Demo with ${count(nodes.length, 'node')}`),
         nodes.length < maxNodes && this.button('Add a node', { id: 'add-node', onclick: () => this.add(1) }),
-        size && this.button(`Grow to ${size}`, { id: 'grow', onclick: () => this.add(size - nodes.length) })),
+        missing > 1 && this.button(`Grow to ${suggestedNodes}`, { id: 'grow', onclick: () => this.add(missing) })),
       make('p', { class: this.message[0], role: 'status' }, this.message[1]));
   }
 

@@ -35,6 +35,8 @@ export async function openPage(name, start, search = () => '') {
   redraw(element('navigation'), pages.map(page => make('a', { href: page.href, 'aria-current': page.name === name && 'page' }, page.name)));
   showIdentity(identity);
   renewWhenRejected(identity);
+  // The browser's Back button must not restore a page from before the sign-out.
+  addEventListener('pageshow', event => event.persisted && identity.hasToken && !hasToken() && location.reload());
   element('main').hidden = false;
   await start(identity);
 }

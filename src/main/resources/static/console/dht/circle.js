@@ -17,7 +17,7 @@ export function drawCircle(svg, nodes, scene, onChoose) {
   const size = Math.max(Math.min(svg.clientWidth, MAX_SIZE), MIN_SIZE, 140 + 3.1 * nodes.length);
   const scale = size / 2 - MARGIN;
   const radius = nodes.length <= 12 ? 15 : nodes.length <= 36 && size > 400 ? 12 : size > 400 ? 10 : 9;
-  const places = place(nodes, scale - radius - 13, radius);
+  const places = place(nodes, scale - radius - 13, radius, new Set(scene.links.flatMap(link => [link.from, link.to])));
   const keyAngle = scene.key && angleOf(scene.key.id);
   const isKeyCentered = scene.links.some(link => link.from === null);
   svg.setAttribute('viewBox', `${-size / 2} ${-size / 2} ${size} ${size}`);
@@ -33,19 +33,32 @@ export function drawCircle(svg, nodes, scene, onChoose) {
 }
 
 /** The centre of each badge: near its ID, on as many rings as are needed for no two to touch. */
-function place(nodes, outermost, radius) {
+function place(nodes, outermost, radius, linked) {
   const pitch = 2 * radius + 2;
   const fits = rings => Math.ceil(nodes.length / rings) * pitch <= 0.85 * TURN * (outermost - (rings - 1) * pitch);
   const rings = [1, 2].find(fits) ?? 3;
   const sorted = nodes.toSorted((a, b) => a.id < b.id ? -1 : 1);
+  const ringOf = assignRings(sorted.map(node => linked.has(node.id)), rings);
   const places = new Map();
   for (let ring = 0; ring < rings; ring++) {
-    const members = sorted.filter((_, index) => index % rings === ring);
+    const members = sorted.filter((_, index) => ringOf[index] === ring);
     const distance = outermost - ring * pitch;
     spread(members.map(node => angleOf(node.id)), 2 * Math.asin(pitch / 2 / distance))
       .forEach((angle, index) => places.set(members[index].id, point(angle, distance)));
   }
   return places;
+}
+
+/** Badges take turns on the rings. One with an arrow trades places for the innermost ring, where nothing hides the arrow. */
+function assignRings(isLinked, rings) {
+  const ringOf = isLinked.map((_, index) => index % rings);
+  const indexes = [...ringOf.keys()];
+  for (const index of indexes.filter(each => isLinked[each] && ringOf[each] !== rings - 1)) {
+    const [partner = index] = indexes.filter(each => !isLinked[each] && ringOf[each] === rings - 1)
+      .sort((a, b) => Math.abs(a - index) - Math.abs(b - index));
+    [ringOf[index], ringOf[partner]] = [ringOf[partner], ringOf[index]];
+  }
+  return ringOf;
 }
 
 function angleOf(id) {

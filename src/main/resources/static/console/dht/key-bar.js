@@ -34,6 +34,6 @@ export function drawHash(placement, identity) {
   redraw(element('hash'), make('dl', {},
     fact('Its SHA-1 hash is its ID', make('code', { class: 'hash' }, placement?.id ?? '–')),
     fact('In binary', placement ? bits(placement.id, 0, 16) : '–'),
-    fact('Slot', placement ? number(placement.slot) : '–'),
+    fact('Slot', placement ? make('span', { title: `Epoch ${placement.epoch}` }, number(placement.slot)) : '–'),
     placement && identity.may('read', placement.key) && fact('Value', make('a', { href: `keys.html?key=${escaped(placement.key)}` }, value))));
 }

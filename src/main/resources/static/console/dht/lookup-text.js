@@ -67,7 +67,7 @@ function result(stages, context) {
     chips(nearest, context),
     make('p', {}, areReplicas ? 'These are the replicas of the key.' : `The replicas are ${listed(placement.members.map(nameOf))}. “Replicas” says why they differ.`,
       ' An ordinary read or write skips this search, because every node remembers the replicas of each slot.'),
-    demo && stages.length <= 3 && make('p', { class: 'hint' }, nodes.length < demo.suggestedNodes
+    demo && stages.length <= 3 && make('p', { class: 'hint' }, nodes.length < demo.suggestedNodes / 2
       ? `So few nodes nearly all know each other. Press “Grow to ${demo.suggestedNodes}” for lookups of several hops.` : 'This key needs only one hop. Try a random key.'),
   ];
 }

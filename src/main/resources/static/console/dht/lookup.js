@@ -38,8 +38,8 @@ export class Lookup {
       panel: [
         make('div', { class: 'row title' },
           make('h2', { class: 'grow' }, `${self.name} searches in ${count(stages.length - 2, 'hop')}, with ${count(lookup.requests, 'request')}`),
-          make('button', { id: 'repeat', type: 'button', class: 'small', onclick: this.onRepeat }, 'Run again'),
-          step('back', 'Back', index - 1, ''), step('forward', 'Next step', index + 1, 'primary')),
+          make('div', { class: 'row' }, make('button', { id: 'repeat', type: 'button', class: 'small', onclick: this.onRepeat }, 'Run again'),
+            step('back', 'Back', index - 1, ''), step('forward', 'Next step', index + 1, 'primary'))),
         make('div', { class: 'stages' },
           make('div', { class: 'stage head', 'aria-hidden': 'true' }, ['Step', 'Nearest so far', 'Shared bits', 'Distance, of the whole ID space'].map(title => make('span', {}, title))),
           stages.map((stage, each) => this.row(stage, each, index, lookup.target))),

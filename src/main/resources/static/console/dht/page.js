@@ -128,5 +128,5 @@ openPage('DHT', signedIn => {
   showKey(fragment() || FIRST_KEY);
   addEventListener('hashchange', () => showKey(fragment()));
   addEventListener('resize', draw);
-  feed.start();
+  feed.start(identity);
 }, () => fragment() && `?key=${escaped(fragment())}`);

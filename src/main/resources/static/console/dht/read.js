@@ -28,7 +28,7 @@ export class Read {
         make('div', { class: 'row title' }, make('h2', { class: 'grow' }, `${self.name} reads the key: ${outcome}`),
           make('button', { id: 'repeat', type: 'button', class: 'small', onclick: this.onRepeat }, 'Run again')),
         make('p', {}, `Here Kadmos goes beyond Kademlia. ${self.name} remembers the replicas of the key's slot, and asks them directly. `,
-          'A majority must agree, as in Paxos, so a read never returns a stale value.'),
+          'A majority of them is enough. As in Paxos, that majority must agree, so a read never returns a stale value.'),
         make('table', { id: 'rounds', class: 'rounds' }, tableHead('Round', 'Replica', 'Response', 'Version', ['Time', 'number']),
           make('tbody', {}, replies.map(reply => make('tr', {},
             make('td', {}, reply.round),

@@ -2,9 +2,9 @@
 
 import { make, tableHead } from '../common/dom.js';
 import { isDown, named, nameOf, statePill } from '../common/nodes.js';
-import { count, listed, sentence } from '../common/words.js';
+import { count, listed } from '../common/words.js';
 import { bits } from './bits.js';
-import { bitsOf, idOf, nearestFirst, sharedBits, xor } from './ids.js';
+import { bitsOf, nearestFirst, sharedBits, xor } from './ids.js';
 
 /** How many nodes are listed after the last replica, for comparison. */
 const RUNNERS_UP = 2;
@@ -24,10 +24,10 @@ export class Replicas {
   view({ cluster, nodes, placement, nodeOf }) {
     this.noteMoves(placement);
     const { id, members, skipped } = placement;
-    const slotPoint = idOf(bitsOf(id).slice(0, Math.log2(cluster.slots.total)));
+    const slotBits = Math.log2(cluster.slots.total);
     const memberOf = node => members.find(each => each.id === node.id);
     const skipOf = node => skipped.find(each => each.id === node.id);
-    const ranked = nearestFirst([...members.map(nodeOf), ...nodes.filter(node => !memberOf(node))], slotPoint);
+    const ranked = nearestFirst([...members.map(nodeOf), ...nodes.filter(node => !memberOf(node))], id);
     const last = ranked.findLastIndex(memberOf);
     const passed = ranked.slice(0, last + 1).filter(node => !memberOf(node));
     const styles = new Map([...passed.map(node => [node.id, 'skipped']), ...members.map(each => [each.id, 'replica'])]);
@@ -37,12 +37,13 @@ export class Replicas {
       panel: [
         make('h2', {}, members.length > 0 ? `The key belongs on ${listed(ranked.filter(memberOf).map(nameOf))}` : 'The key has no replicas yet'),
         make('p', {}, 'The distance between two IDs is their ', make('strong', {}, 'XOR'), ', read as a number. Equal bits give 0, so the more ', make('mark', {}, 'leading bits'),
-          ` a node shares with the key, the nearer it is. The nearest ${count(cluster.replicationFactor, 'node')} store the key${passed.length > 0 ? ', unless one must be skipped' : ''}.`),
-        this.table(ranked.slice(0, last + 1 + RUNNERS_UP), id, styles, role),
+          ` a node shares with the key, the nearer it is. In a tie, the rest of the XOR decides.`,
+          ` The nearest ${count(cluster.replicationFactor, 'node')} store the key${passed.length > 0 ? ', unless one must be skipped' : ''}.`),
+        this.table(ranked.slice(0, last + 1 + RUNNERS_UP), id, styles, role, node => (memberOf(node) ?? skipOf(node))?.zone),
         make('ul', { class: 'notes' },
-          passed.map(node => make('li', { class: 'skip-reason' }, reasonFor(node, skipOf(node)))),
-          this.moves.map(move => make('li', { class: 'move' }, `A copy has just moved from ${nameOf(move.from)} to ${nameOf(move.to)}.`))),
-        make('p', { class: 'hint' }, `Keys with the same first ${Math.log2(cluster.slots.total)} bits form a slot, and move together. `,
+          passed.map(node => make('li', { class: 'skip-reason' }, reasonFor(node, skipOf(node), members.find(each => sharedBits(each.id, node.id) >= slotBits), slotBits))),
+          this.moves.map(move => make('li', { class: 'move' }, `${nameOf(move.to)} has just replaced ${nameOf(move.from)} as a replica.`))),
+        make('p', { class: 'hint' }, `Keys with the same first ${slotBits} bits form a slot, and move together. `,
           nodes.some(node => node.control) && 'Stop or drain a replica, and watch the next nearest node take over.'),
       ],
       scene: {
@@ -51,14 +52,14 @@ export class Replicas {
         links: [...members.map(each => ({ from: null, to: each.id, style: 'stores' })), ...this.moves.map(move => ({ from: move.from.id, to: move.to.id, style: 'moved' }))],
         regions: shared > 0 && members.length > 0 ? [{ prefix: bitsOf(id).slice(0, shared), style: 'near' }] : [],
         captions: {
-          replica: 'Replica', skipped: 'Nearer, but skipped', stores: 'Stored on', moved: 'Copy that has just moved', ray: 'Hashes to',
+          replica: 'Replica', skipped: 'Nearer, but skipped', stores: 'Stored on', moved: 'Has just moved', ray: 'Hashes to',
           focus: 'Bits of the key', near: `IDs that share ${shared} or more bits with the key`,
         },
       },
     };
   }
 
-  table(rows, id, styles, role) {
+  table(rows, id, styles, role, zoneOf) {
     const hasControls = rows.some(node => node.control);
     return make('table', { id: 'ranking', class: 'ranking' },
       tableHead('Nearest first', 'ID', 'XOR with the key', ['Shared bits', 'number'], 'Role', hasControls && 'Demo'),
@@ -67,12 +68,12 @@ export class Replicas {
           make('td', {}, bits(id, 0)), make('td', { colspan: hasControls ? 4 : 3 })),
         rows.map(node => {
           const shared = sharedBits(node.id, id);
-          return make('tr', { 'data-key': node.id, class: styles.get(node.id) },
+          return make('tr', { 'data-key': node.id, 'data-role': styles.get(node.id) },
             make('th', { scope: 'row' }, named(node, styles.get(node.id))),
             make('td', {}, bits(node.id, shared)),
             make('td', { 'data-label': 'XOR' }, bits(xor(node.id, id), shared)),
             make('td', { class: 'number', 'data-label': 'Shared' }, shared),
-            make('td', {}, role(node)),
+            make('td', {}, role(node), zoneOf(node) && make('small', { class: 'zone' }, zoneOf(node))),
             hasControls && make('td', {}, this.controls.buttons(node)));
         })));
   }
@@ -87,14 +88,18 @@ export class Replicas {
   }
 }
 
-function replicaRole(node, { version, zone }) {
-  const title = [version ? `holds the version ${version}` : 'holds no value for this key', zone && `in ${zone}`].filter(Boolean).join(', ');
+function replicaRole(node, { version }) {
+  const title = version ? `Holds the version ${version}` : 'Holds no value for this key';
   return node.state === 'active' ? make('strong', { class: 'good', title }, 'Replica') : statePill(node);
 }
 
-function reasonFor(node, skip) {
-  if (isDown(node) || !skip?.detail) {
-    return `${node.name} is nearer, but ${node.state === 'active' ? 'the slot has not moved there yet' : `it is ${node.state}`}.`;
+/** @param twin a replica that is as near as the node in the bits of the slot, if there is one */
+function reasonFor(node, skip, twin, slotBits) {
+  if (node.state !== 'active') {
+    return `${node.name} is nearer, but it is ${node.state}.`;
   }
-  return sentence(skip.detail.includes(node.name) ? skip.detail : `${node.name} is nearer, but skipped: ${skip.detail}`);
+  if (!skip && twin) {
+    return `${node.name} is nearer to this key, but a slot is placed by its first ${slotBits} bits alone. In those it ties with ${nameOf(twin)}, and the lower ID wins.`;
+  }
+  return `${node.name} is nearer, but skipped. ${skip?.detail ?? 'The slot has not moved yet.'}`;
 }

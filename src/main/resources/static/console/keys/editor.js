@@ -22,7 +22,7 @@ export class Editor {
       event.preventDefault();
       this.save(this.form.original.version);
     });
-    element('discard').addEventListener('click', () => this.open(this.key));
+    element('discard').addEventListener('click', () => this.open(this.key, element('name').value));
     element('close').addEventListener('click', () => this.close());
     element('format').addEventListener('click', () => this.format());
     element('delete').addEventListener('click', () => this.delete());
@@ -102,11 +102,10 @@ export class Editor {
       return;
     }
     if (element('ttl').required && !draft.ttl) {
-      this.form.say('bad', 'A new TTL must be a duration, such as 10m.');
+      this.form.say('bad', 'The TTL must be a duration, such as 10m. Otherwise choose “No TTL”.');
       return;
     }
-    const ttl = version === null && draft.ttl === 'keep' ? '' : draft.ttl;
-    this.change(draft.key, () => write({ ...draft, ttl }, original, version), 'Saved.', theirs => this.showConflict(theirs));
+    this.change(draft.key, () => write(draft, original, version), 'Saved.', theirs => this.showConflict(theirs));
   }
 
   showConflict(theirs) {

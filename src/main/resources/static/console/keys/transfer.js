@@ -59,7 +59,7 @@ export class Transfer {
       return blob ?? new Blob();
     } catch (problem) {
       this.show('bad', this.running.signal.aborted ? 'Cancelled.'
-        : problem.status === 412 ? 'The key has another value than expected, so the file was not stored.' : sentence(problem.message), false);
+        : problem.status === 412 ? 'Somebody else has written this key, so the file was not stored.' : sentence(problem.message), false);
       return null;
     } finally {
       this.running = null;

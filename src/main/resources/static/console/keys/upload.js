@@ -3,7 +3,7 @@
 import { pathOf, send } from '../common/api.js';
 import { confirmed } from '../common/confirm.js';
 import { element } from '../common/dom.js';
-import { advice, plain, size } from '../common/words.js';
+import { advice, plain } from '../common/words.js';
 import { Transfer } from './transfer.js';
 
 /** @param prefix gives the prefix to propose for the key */
@@ -41,6 +41,6 @@ async function upload(uploads, key, file) {
   if (!ok) {
     return uploads.upload(key, file, null);
   }
-  const text = `The file replaces a value of ${size(Number(headers.get('Content-Length')))} and its content type. The key keeps its expiry.`;
+  const text = 'The file replaces the present value and its content type. The key keeps its expiry.';
   return await confirmed(`Replace ${plain(key)}?`, text, 'Replace') && uploads.upload(key, file, headers.get('Kadmos-Version'));
 }

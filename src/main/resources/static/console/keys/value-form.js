@@ -88,6 +88,11 @@ export class ValueForm {
     const isGone = theirs.version === null;
     const title = isGone ? 'This key was deleted or has expired.' : this.original.version ? 'Somebody else has changed this value.' : 'This key already has a value.';
     const text = theirs.text?.length > MAX_COMPARED_CHARACTERS ? `${theirs.text.slice(0, MAX_COMPARED_CHARACTERS)}\n… the rest is not shown` : theirs.text;
+    if (isGone && element('expiry').value === 'keep') { // there is no expiry left to keep, so the user must state one
+      element('expiry').value = this.original.expiresAt ? 'after' : 'none';
+      element('expiry').options[0].hidden = element('expiry').options[0].disabled = true;
+      this.enable();
+    }
     element('conflict').hidden = false;
     redraw(element('conflict'),
       make('p', {}, make('strong', {}, title), ' Your text above is not saved.'),
