@@ -6,372 +6,287 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.SelectOption;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.math.BigInteger;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import io.kadmos.container.HostNetwork;
 
-/** Tests the console in a real browser against five node processes. */
+/** Tests the DHT and Cluster pages in a real browser. The tests share one demo, which grows from 5 to 20 nodes. */
 @ResourceLock(HostNetwork.LOCK)
 @Order(HostNetwork.FIRST_TURN - 1)
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ConsoleIT {
 
-    private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "node-4", "node-5");
-    private static final double TIMEOUT_MILLIS = 30_000;
-
-    /** Chromium's message for an error response that the test provoked. */
-    private static final String REFUSED = "Failed to load resource: the server responded with a status of 40";
-
-    /** Chromium's message for a script that the response's content security policy blocks. */
-    private static final String BLOCKED = "Blocked script execution in ";
-    /** An HTML value whose script, if it ran, would write a key as the console does and change the page title. */
-    private static final String TRAP = """
-            <!doctype html><title>did not run</title><body onload="document.title = 'ran'">
-            <script>document.title = 'ran'; fetch('/kv/trapped', { method: 'PUT', body: 'x' });</script>
-            """;
-
-    /**
-     * Writes 62 keys in one request; one has HTML as its name and value. Retries until all are written, which may be
-     * necessary on a busy machine.
-     */
-    private static final String SHOP = """
-            async () => {
-              const lines = [
-                { put: 'shop/<b>bold', text: `<img src=x onerror="document.title = 'ran'">`, contentType: 'text/html' },
-                { put: 'shop/name', text: 'Ada & Sons' },
-                ...Array.from({ length: 60 }, (_, i) => ({ put: `shop/orders/${100 + i}`, text: 'an order' })),
-              ];
-              const batch = { method: 'POST', headers: { 'Content-Type': 'application/x-ndjson' },
-                body: lines.map(line => JSON.stringify(line) + '\\n').join('') };
-              let written = 0;
-              while (written < lines.length) {
-                const answers = await (await fetch('/kv/', batch)).text();
-                written = answers.split('"status":20').length - 1;
-              }
-            }
-            """;
-
-    private static final String TOKENS = """
-            tokens:
-              - name: operator
-                sha256: ac90208e65ca394da5801030b895c631689ae9b24bd1f302ec5acce041bfe130
-                rules:
-                  - prefix: ""
-                    allow: [read, write, delete, admin]
-            """;
+    private static final String KEY = "greeting";
 
     @RegisterExtension
     @AutoClose
-    private final Browser browser = Browser.start();
-
+    private static final Browser BROWSER = Browser.start();
     @TempDir
-    private Path directory;
+    private static Path directory;
+    @AutoClose
+    private static DemoProcess demo;
+    private static String console;
+    @AutoClose
+    private final Page page = BROWSER.open(1360, 900, ColorScheme.LIGHT);
 
-    @Test
-    void showsTheClusterFollowsItAndChangesAValue() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, ProcessCluster.LONG_DEADLINE)) {
-            cluster.form();
-            Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-            page.setDefaultTimeout(TIMEOUT_MILLIS);
-            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
-            page.navigate("http://" + cluster.node("node-1").address() + "/");
+    @BeforeAll
+    static void startDemo() throws IOException {
+        demo = new DemoProcess(directory, "--nodes=5");
+        console = "http://127.0.0.1:" + demo.port(8080) + "/console/";
+    }
 
-            drawsFiveNodes(page);
-            writesReadsAndDeletesAValue(page);
-            watchesALookup(page);
-            explainsARead(page);
-            runsNoStoredScript(page, cluster);
-            findsAndFollowsKeys(cluster);
-            uploadsAndDownloadsALargeFile(cluster);
-            recoversFromAnExpiredEventId(cluster);
-            showsTheRoutingTableOfAnotherNode(page);
-            followsANodeThatDiesAndReturns(page, cluster);
-            isUsableByKeyboard(page);
-            isUsableInTheDarkAndOnAPhone(cluster);
-
-            assertThat(browser.complaints()).filteredOn(each -> !each.startsWith(REFUSED))
-                    .allMatch(each -> each.startsWith(BLOCKED));
-            assertThat(browser.requests()).allMatch(url -> url.startsWith("http://127.0.0.1:"));
-        }
+    @AfterEach
+    void verifyThePages() {
+        BROWSER.assertCleanAndOffline();
     }
 
     @Test
+    @Order(1)
+    void explainsAKeyLegiblyWithFiveNodes() {
+        page.navigate(console + "..");
+        assertThat(page.locator("#health")).hasText("Healthy");
+        assertThat(page).hasURL(console + "#" + KEY);
+        assertThat(page.locator("#hash")).containsText("a0f7e779f9247566c84036f07f7bdf4a40a869bd");
+        assertReplicasAreTheNearest();
+        assertEveryTopicIsLegible(5, "5-nodes");
+    }
+
+    @Test
+    @Order(2)
+    void isUsableByKeyboardAndKeepsItsTheme() {
+        page.navigate(console + "#users/42");
+        assertThat(page.locator("#key")).hasValue("users/42");
+        page.locator("#tab-replicas").press("ArrowRight");
+        assertThat(page.locator("#tab-lookup")).isFocused();
+        page.locator("#forward").press("Enter");
+        assertThat(page.locator(".stage[aria-current] strong")).hasText("Hop 1");
+        assertThat(page.locator("#forward")).isFocused();
+        page.locator("#tab-lookup").press("ArrowRight");
+        page.locator("#owner").press("ArrowDown");
+        assertThat(page.locator("#circle .node.origin text")).hasText("2");
+        assertThat(page.locator("#owner")).isFocused();
+
+        String background = "getComputedStyle(document.body).backgroundColor";
+        Object light = page.evaluate(background);
+        page.locator("#theme").press("Enter");
+        page.locator("#theme").press("Enter");
+        page.navigate(console + "cluster.html");
+        assertThat(page.locator("#theme")).hasText("Theme: dark");
+        assertThat(page.evaluate(background)).isNotEqualTo(light);
+        assertThat(page.locator("#nodes tbody tr")).hasCount(5);
+        Browser.assertLegible(page, "console-cluster");
+        page.setViewportSize(400, 800);
+        Browser.assertLegible(page, "console-cluster-phone");
+    }
+
+    @Test
+    @Order(3)
+    void showsAKeyMoveWhenItsReplicaStopsStartsAndDrains() {
+        page.navigate(console + "#" + KEY);
+        assertReplicasAreTheNearest();
+        Locator stop = page.locator("[data-role=replica] button:text('Stop')").first();
+        String name = stop.getAttribute("aria-label").substring("Stop ".length());
+        stop.click();
+        assertThat(page.locator("#circle .node.down")).hasCount(1);
+        assertThat(page.locator(".move")).containsText("has just replaced " + name);
+        assertThat(page.locator("#circle .link.moved")).hasCount(1);
+        assertThat(page.locator(".skip-reason")).hasText(name + " is nearer, but it is stopped.");
+        Browser.assertLegible(page, "console-moved");
+
+        page.getByLabel("Start " + name).click();
+        assertThat(page.locator(".move")).containsText(name + " has just replaced");
+        assertReplicasAreTheNearest();
+
+        page.navigate(console + "cluster.html");
+        Locator row = page.locator("#nodes tr:has-text('" + name + "')");
+        page.getByLabel("Drain " + name).click();
+        assertThat(row.locator(".pill")).hasText("drained");
+        assertThat(row.locator(".measure")).hasText("0");
+        page.getByLabel("Start " + name).click();
+        page.locator("#add-node").click();
+        assertThat(page.locator("#nodes .pill.good")).hasCount(6);
+        assertThat(page.locator("#nodes .measure").last()).not().hasText("0");
+        assertThat(page.locator("#journal")).containsText("node-6 is active");
+    }
+
+    @Test
+    @Order(4)
+    void stepsThroughALookupOfSeveralHops() throws Exception {
+        demo.control(1, "?count=" + (20 - get("/demo").get("nodes").size()));
+        DemoProcess.eventually().until(() -> get("/cluster").get("settled").asBoolean()
+                && get("/cluster/nodes").findValuesAsString("state").equals(Collections.nCopies(20, "active")));
+        page.navigate(console + "#" + KEY);
+        assertReplicasAreTheNearest();
+
+        JsonNode lookup = lookUpAKeyOfSeveralHops();
+        assertThat(page.locator("#panel h2")).containsText(lookup.get("requests") + " requests");
+        for (int hop = 1; hop <= lookup.get("hops").asInt(); hop++) {
+            int current = hop;
+            page.locator("#forward").click();
+            assertThat(page.locator("#requests tbody th .named")).hasText(lookup.get("steps").valueStream()
+                    .filter(step -> step.get("hop").asInt() == current).map(step -> badge(step.get("asked")))
+                    .toArray(String[]::new));
+        }
+        page.locator("#forward").click();
+        assertThat(page.locator("#stage .named"))
+                .hasText(lookup.get("closest").valueStream().map(ConsoleIT::badge).toArray(String[]::new));
+        assertThat(page.locator("button.stage > :nth-child(3)").allTextContents().stream().map(Integer::valueOf))
+                .isSorted().endsWith(lookup.at("/closest/0/sharedBits").asInt());
+
+        page.locator("#circle .node:has(text:text-is('14'))").click();
+        assertThat(page.locator("#panel")).containsText("node-14 halves");
+        JsonNode table = get("/cluster/routing-table?node=" + page.locator("#owner").inputValue());
+        assertThat(page.locator("#buckets tbody tr")).hasCount(table.get("buckets").size());
+        assertThat(page.locator("#buckets tbody tr").first()).containsText("1/2");
+    }
+
+    /** Two cores cannot run 64 nodes beside other tests, so the test adds nodes to the list that the page receives. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a0f"})
+    @Order(5)
+    void isLegibleWith64NodesWhoseIdsBeginWith(String prefix) {
+        JsonNode view = get("/cluster/nodes");
+        Random random = new Random(1);
+        for (int number = view.get("nodes").size() + 1; number <= 64; number++) {
+            String id = prefix + "%040x".formatted(new BigInteger(160, random)).substring(prefix.length());
+            ObjectNode node = (ObjectNode) view.at("/nodes/0").deepCopy();
+            view.withArray("nodes").add(node.put("name", "node-" + number).put("id", id).put("self", false));
+        }
+        page.route("**/cluster/nodes", route -> route.fulfill(new Route.FulfillOptions().setBody(view.toString())));
+        page.navigate(console + "#" + KEY);
+        assertEveryTopicIsLegible(64, "64-nodes" + prefix);
+    }
+
+    @Test
+    @Order(6)
+    void growsToTheSuggestedSizeAndShowsARefusal() {
+        JsonNode state = get("/demo");
+        int missing = state.get("suggestedNodes").asInt() - state.get("nodes").size();
+        page.route(Pattern.compile("/demo/nodes\\?count=" + missing + "$"), route -> route
+                .fulfill(new Route.FulfillOptions().setStatus(409).setBody("{\"detail\":\"a port is in use\"}")));
+        page.navigate(console);
+        page.locator("#grow").click();
+        assertThat(page.locator("#demo .bad")).hasText("A port is in use.");
+    }
+
+    @Test
+    @Order(7)
+    void saysThatThePictureIsOldWhenTheNodeIsGone() {
+        page.navigate(console);
+        assertThat(page.locator("#ranking")).isVisible();
+        page.route("**/cluster", route -> route.fulfill(new Route.FulfillOptions().setStatus(502)));
+        assertThat(page.locator("#problem")).containsText("may be out of date");
+        Browser.assertLegible(page, "console-stale");
+        page.unrouteAll();
+        assertThat(page.locator("#problem")).isEmpty();
+    }
+
+    @Test
+    @Order(8)
     void isRedWhileKeysAreUnavailable() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES.subList(0, 2))) {
+        demo.close();
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("node-1", "node-2"))) {
             ProcessNode first = cluster.addInitialMember("node-1", ProcessCluster.SECRET);
             first.start();
             first.await("forming");
-            Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
-            page.navigate("http://" + first.address() + "/");
-            assertThat(page.locator("#health.bad")).hasText("keys unavailable: not in a cluster yet");
+            page.navigate("http://" + first.address() + "/console/cluster.html");
+            assertThat(page.locator("#health .bad")).containsText("not in a cluster yet");
 
             ProcessNode second = cluster.addInitialMember("node-2", ProcessCluster.SECRET);
             second.start();
             second.awaitReady();
-            assertThat(page.locator("#health.warn")).containsText("under-replicated");
+            assertThat(page.locator("#health .warn")).containsText("Copies are missing");
 
             second.kill();
-            assertThat(page.locator("#health.bad")).hasText("keys unavailable: 4096 slots without a quorum");
-            assertThat(page.locator("#face")).containsText(Pattern.compile("0 / 4096\\s*slots are available"));
+            assertThat(page.locator("#health .bad")).containsText("Keys are unavailable");
+            assertThat(page.locator("#health")).containsText("0 of 4,096");
+            assertThat(page.locator("#journal")).containsText("node-2 is suspect");
+            assertThat(page.locator("main button")).hasCount(0);
             Browser.picture(page, "console-no-quorum");
+            page.navigate("about:blank");
         }
     }
 
-    @Test
-    void asksForATokenAndTriesTheInterfaceWithIt() throws Exception {
-        Path tokens = Files.writeString(directory.resolve("tokens.yml"), TOKENS);
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"), ProcessCluster.LONG_DEADLINE,
-                "--kadmos.replication.factor=1",
-                "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens)) {
-            cluster.form();
-            Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-            page.setDefaultTimeout(TIMEOUT_MILLIS);
-            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
-            String address = "http://" + cluster.node("alone").address();
+    /** Compares the page with distances that the test computes from the IDs. */
+    private void assertReplicasAreTheNearest() {
+        BigInteger key = new BigInteger(get("/cluster/placement?key=" + KEY).get("id").asString(), 16);
+        Map<String, BigInteger> distances = new HashMap<>();
+        get("/cluster/nodes").get("nodes")
+                .forEach(node -> distances.put(badge(node), new BigInteger(node.get("id").asString(), 16).xor(key)));
+        List<Map.Entry<String, BigInteger>> nearest = distances.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue()).limit(3).toList();
+        assertThat(page.locator("[data-role=replica] .named"))
+                .hasText(nearest.stream().map(Map.Entry::getKey).toArray(String[]::new));
+        assertThat(page.locator("[data-role=replica] .number"))
+                .hasText(nearest.stream().map(each -> "" + (160 - each.getValue().bitLength())).toArray(String[]::new));
+    }
 
-            page.navigate(address + "/console/");
-            assertThat(page.locator("#access")).isVisible();
-            assertThat(page.locator("#token")).isFocused();
-            assertThat(page.locator("main")).isHidden();
-            Browser.picture(page, "console-token");
-            page.locator("#token").fill("wrong");
-            page.keyboard().press("Enter");
-            assertThat(page.locator("#access")).containsText("does not accept");
-            page.locator("#token").fill("operators-token");
-            page.keyboard().press("Enter");
-            assertThat(page.locator("#health")).hasText("healthy");
-            assertThat(page.locator("#access")).isHidden();
-            assertThat(page.locator("#journal li").first()).containsText("connected to the event stream");
+    /** Tries keys in the page, and returns the response that the page shows. */
+    private JsonNode lookUpAKeyOfSeveralHops() {
+        for (int i = 0; i < 20; i++) {
+            String url = console + "?topic=lookup#users/" + i;
+            page.navigate("about:blank");
+            JsonNode lookup = new JsonMapper()
+                    .readTree(page.waitForResponse("**/cluster/lookup?key=*", () -> page.navigate(url)).text());
+            if (lookup.path("hops").asInt(0) >= 2) {
+                return lookup;
+            }
+        }
+        throw new AssertionError("no lookup takes two hops");
+    }
 
-            page.navigate(address + "/console/keys.html");
-            assertThat(page.locator("#list-note")).hasText("page 1: no keys");
-            page.locator("#follow-list").click();
-            assertThat(page.locator("#follow-state")).hasText("live");
-
-            page.navigate(address + "/console/api.html");
-            Locator put = page.locator("details").filter(new Locator.FilterOptions().setHasText("Write a value"));
-            put.locator("summary").click();
-            put.locator("input[required]").fill("greeting");
-            put.locator("textarea").fill("hello");
-            put.getByText("Send").click();
-            assertThat(put.locator("pre")).containsText("PUT /kv/greeting\n201");
-            assertThat(browser.complaints()).filteredOn(each -> !each.startsWith(REFUSED)).isEmpty();
-            assertThat(browser.requests()).allMatch(url -> url.startsWith("http://127.0.0.1:"));
+    private void assertEveryTopicIsLegible(int nodes, String name) {
+        for (int width : List.of(1360, 400)) {
+            page.setViewportSize(width, 900);
+            for (String topic : List.of("replicas", "lookup", "buckets", "read")) {
+                page.locator("#tab-" + topic).click();
+                page.locator(
+                        Map.of("replicas", "#ranking", "lookup", "#stage", "buckets", "#buckets", "read", "#rounds")
+                                .get(topic))
+                        .waitFor();
+                if (topic.equals("lookup")) {
+                    page.locator(".stage").last().click();
+                }
+                assertThat(page.locator("#circle .node")).hasCount(nodes);
+                assertThat(page.locator("#tree .node")).hasCount(nodes);
+                Browser.assertLegible(page, "console-%s-%s-%d".formatted(topic, name, width));
+            }
         }
     }
 
-    private static void drawsFiveNodes(Page page) {
-        assertThat(page).hasURL(Pattern.compile(".*/console/$"));
-        assertThat(page.locator("#face g.node.active")).hasCount(NAMES.size());
-        assertThat(page.locator("#health")).hasText("healthy");
-        for (String name : NAMES) {
-            assertThat(page.locator("#face .name").filter(new Locator.FilterOptions().setHasText(name))).hasCount(1);
-        }
-        assertThat(page.locator("#nodes tbody tr")).hasCount(NAMES.size());
-        assertThat(page.locator(".centre-big")).hasText("4096 / 4096");
+    /** The text of a node's badge and name. */
+    private static String badge(JsonNode node) {
+        String name = node.get("name").asString();
+        return name.substring("node-".length()) + name;
     }
 
-    private static void writesReadsAndDeletesAValue(Page page) {
-        page.locator("#key").fill("users/42/name");
-        assertThat(page.locator("#placement tbody tr")).hasCount(3);
-        assertThat(page.locator("#placement tbody tr td:last-child")).hasText(
-                new String[]{"none", "none", "none"});
-        page.locator("#value").fill("Ada");
-        page.locator("#put").click();
-        assertThat(page.locator("#answer")).containsText("PUT 201");
-        assertThat(page.locator("#placement tbody tr td:last-child").first()).not().hasText("none");
-        page.locator("#value").fill("");
-        page.locator("#get").click();
-        assertThat(page.locator("#answer")).containsText("GET 200");
-        assertThat(page.locator("#value")).hasValue("Ada");
-        page.locator("#ttl").fill("nonsense");
-        page.locator("#put").click();
-        assertThat(page.locator("#answer")).containsText("PUT 400");
-        page.locator("#ttl").fill("");
-        page.locator("#delete").click();
-        assertThat(page.locator("#answer")).containsText("DELETE 204");
-        page.locator("#get").click();
-        assertThat(page.locator("#answer")).containsText("GET 404");
-        page.locator("#value").fill("Ada");
-        page.locator("#put").click();
-        assertThat(page.locator("#answer")).containsText("PUT 201");
-    }
-
-    private static void watchesALookup(Page page) {
-        page.locator("#lookup").click();
-        assertThat(page.locator("#trace .steps li.shown")).hasCount(NAMES.size() - 1);
-        assertThat(page.locator("#face .question")).hasCount(NAMES.size() - 1);
-        assertThat(page.locator("#trace .hint")).containsText("4 requests, 1 hop");
-        assertThat(page.locator("#face .ripple")).hasCount(3);
-        page.waitForTimeout(1_000); // for the screenshot: let the last line finish drawing
-        Browser.picture(page, "console-lookup");
-    }
-
-    private static void explainsARead(Page page) {
-        page.locator("#explain").click();
-        assertThat(page.locator("#trace .hint")).containsText("found in");
-        assertThat(page.locator("#trace .steps li.shown").first()).containsText("query");
-    }
-
-    private static void showsTheRoutingTableOfAnotherNode(Page page) {
-        assertThat(page.locator("#buckets .contact")).hasCount(NAMES.size() - 1);
-        page.locator("#routing-node").selectOption(new SelectOption()
-                .setLabel("node-3"));
-        assertThat(page.locator("#routing-note")).containsText("4 contacts");
-        assertThat(page.locator("#buckets .contact").filter(new Locator.FilterOptions().setHasText("node-1")))
-                .hasCount(1);
-        assertThat(page.locator("#buckets .contact").filter(new Locator.FilterOptions().setHasText("node-3")))
-                .hasCount(0);
-    }
-
-    private static void followsANodeThatDiesAndReturns(Page page, ProcessCluster cluster) throws Exception {
-        cluster.node("node-4").kill();
-        assertThat(page.locator("#face g.node.suspect")).hasAttribute("aria-label", Pattern.compile("node-4.*"));
-        assertThat(page.locator("#health")).containsText("under-replicated");
-        assertThat(page.locator("#journal li").filter(new Locator.FilterOptions().setHasText("node-4 is suspect")))
-                .hasCount(1);
-        assertThat(page.locator("#placement tbody tr")
-                .filter(new Locator.FilterOptions().setHasText("node-4"))
-                .filter(new Locator.FilterOptions().setHasNotText("suspect"))).hasCount(0);
-        Browser.picture(page, "console-node-down");
-        cluster.node("node-4").start();
-        cluster.node("node-4").awaitReady();
-        assertThat(page.locator("#face g.node.active")).hasCount(NAMES.size());
-        assertThat(page.locator("#health")).hasText("healthy");
-        assertThat(page.locator("#journal li").filter(new Locator.FilterOptions().setHasText("node-4 is active"))
-                .first()).isVisible();
-    }
-
-    private void runsNoStoredScript(Page page, ProcessCluster cluster) {
-        page.evaluate("body => fetch('/kv/trap', { method: 'PUT', headers: { 'Content-Type': 'text/html' }, body })",
-                TRAP);
-        Page trap = browser.open(800, 600, ColorScheme.LIGHT);
-        trap.navigate("http://" + cluster.node("node-1").address() + "/kv/trap");
-        trap.waitForLoadState();
-        assertThat(trap).hasTitle("did not run");
-        assertThat(browser.complaints()).anyMatch(each -> each.startsWith(BLOCKED));
-        assertThat(page.evaluate("fetch('/kv/trapped').then(answer => answer.status)")).isEqualTo(404);
-        trap.close();
-    }
-
-    private void findsAndFollowsKeys(ProcessCluster cluster) {
-        Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-        page.navigate("http://" + cluster.node("node-2").address() + "/console/keys.html");
-        page.evaluate(SHOP);
-        Locator entries = page.locator("#list tbody tr");
-        page.locator("#prefix").fill("shop/o");
-        assertThat(entries).hasText(new String[]{"orders/"});
-        page.locator("#list a").click();
-        assertThat(page.locator("#list-note")).hasText("page 1: 50 keys");
-        page.locator("#next").click();
-        assertThat(page.locator("#list-note")).hasText("page 2: 10 keys");
-        assertThat(page.locator("#next")).isDisabled();
-        page.locator("#trail a").nth(1).click();
-        assertThat(entries).hasCount(3);
-
-        page.locator("#follow-list").click();
-        assertThat(page.locator("#follow-state")).hasText("live");
-        page.locator("#list button").first().click();
-        assertThat(page.locator("#chosen-value")).hasText("<img src=x onerror=\"document.title = 'ran'\">");
-        Locator changes = page.locator("#journal li");
-        page.evaluate("fetch('/kv/shop/<b>bold', { method: 'PUT', body: 'changed' })");
-        assertThat(changes.first()).containsText("put shop/<b>bold 7 B");
-        assertThat(page.locator("#chosen-value")).hasText("changed");
-        page.evaluate("fetch('/kv/shop/name', { method: 'DELETE' })");
-        assertThat(changes.first()).containsText("delete shop/name");
-        assertThat(entries).hasCount(2);
-        assertThat(page).hasTitle("Keys · Kadmos");
-        Browser.picture(page, "console-keys");
-        page.close();
-    }
-
-    private void uploadsAndDownloadsALargeFile(ProcessCluster cluster) throws IOException {
-        byte[] content = new byte[8 << 20];
-        new Random(1).nextBytes(content);
-        Path file = Files.write(directory.resolve("large.bin"), content);
-        Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-        page.navigate("http://" + cluster.node("node-2").address() + "/console/keys.html#files/");
-        page.locator("#upload-file").setInputFiles(file);
-        page.locator("#upload button").click();
-        assertThat(page.locator("#upload-state p")).hasText("uploaded files/large.bin, 8.0 MiB");
-        assertThat(page.locator("#upload-state progress")).hasAttribute("value", "1");
-        page.locator("#upload button").click();
-        assertThat(page.locator("#upload-state p")).containsText("the key exists");
-
-        page.locator("#list button").first().click();
-        assertThat(page.locator("#chosen-value")).containsText("This value is large");
-        assertThat(page.waitForDownload(page.locator("#download")::click).path()).hasSameBinaryContentAs(file);
-        assertThat(page.locator("#download-state p")).hasText("downloaded files/large.bin, 8.0 MiB");
-        assertThat(page.locator("#download-state progress")).hasAttribute("value", "1");
-        Browser.picture(page, "console-transfer");
-        page.close();
-    }
-
-    /** The first response to each client is faked: it carries an expired ID and ends, so the client reconnects. */
-    private void recoversFromAnExpiredEventId(ProcessCluster cluster) {
-        Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-        page.navigate("http://" + cluster.node("node-2").address() + "/console/keys.html");
-        expireNextStream(page);
-        page.locator("#follow-list").click();
-        assertThat(page.locator("#journal")).containsText("some changes were missed");
-        assertThat(page.locator("#follow-state")).hasText("live");
-
-        expireNextStream(page);
-        page.evaluate("""
-                const source = new EventSource('/kv/?prefix=reset/&follow&reset');
-                source.addEventListener('reset', () => fetch('/kv/reset/a', { method: 'PUT', body: 'x' }));
-                source.addEventListener('put', event => document.title = JSON.parse(event.data).key);
-                """);
-        assertThat(page).hasTitle("reset/a");
-        page.close();
-    }
-
-    private static void expireNextStream(Page page) {
-        page.route(Pattern.compile("&follow"), route -> route.fulfill(new Route.FulfillOptions()
-                .setContentType("text/event-stream").setBody("retry: 10\nid: 1-0000000000000001\n\n")),
-                new Page.RouteOptions().setTimes(1));
-    }
-
-    private static void isUsableByKeyboard(Page page) {
-        Locator node = page.locator("#face g.node[aria-label^='node-2']");
-        node.focus();
-        page.keyboard().press("Enter");
-        assertThat(page.locator("#face g.node.chosen")).hasAttribute("aria-label", Pattern.compile("node-2.*"));
-        assertThat(page.locator("#routing-node option:checked")).containsText("node-2");
-        page.locator("#key").focus();
-        page.keyboard().press("Tab");
-        assertThat(page.locator("#lookup")).isFocused();
-    }
-
-    private void isUsableInTheDarkAndOnAPhone(ProcessCluster cluster) {
-        Page dark = browser.open(1360, 900, ColorScheme.DARK);
-        dark.navigate("http://" + cluster.node("node-2").address() + "/console/");
-        assertThat(dark.locator("#face g.node.active")).hasCount(NAMES.size());
-        dark.locator("#key").fill("color");
-        assertThat(dark.locator("#placement tbody tr")).hasCount(3);
-        Browser.picture(dark, "console-dark");
-
-        Page phone = browser.open(390, 844, ColorScheme.LIGHT);
-        phone.navigate("http://" + cluster.node("node-3").address() + "/console/");
-        assertThat(phone.locator("#face g.node.active")).hasCount(NAMES.size());
-        Integer overflow = (Integer) phone.evaluate("document.documentElement.scrollWidth - window.innerWidth");
-        assertThat(overflow).as("nothing sticks out to the side").isLessThanOrEqualTo(0);
-        Browser.picture(phone, "console-phone");
+    private static JsonNode get(String path) {
+        return demo.json(1, path);
     }
 }

@@ -183,14 +183,19 @@ final class NginxIT {
                 int earlier = browser.requests().size();
                 page.navigate(proxy.url() + "/");
                 assertThat(page).hasURL(proxy.url() + "/console/");
-                assertThat(page.locator("#journal")).containsText("connected to the event stream");
+                assertThat(page.locator("#ranking")).containsText("Replica");
+                page.locator("#navigation a:text('Cluster')").click();
+                assertThat(page.locator("#journal")).containsText("Connected to the event stream");
                 gateway.put("/kv/compressible", "text ".repeat(100), "Content-Type: text/plain");
-                page.locator("#key").fill("compressible");
-                page.locator("#get").click();
-                assertThat(page.locator("#answer")).containsText("GET 200");
-                page.locator("#put").click();
-                assertThat(page.locator("#answer")).containsText("PUT 204");
-                page.navigate(proxy.url() + "/console/keys.html");
+                page.locator("#navigation a:text('API')").click();
+                page.locator("#operations-values-copy .opblock-summary-control").click();
+                page.locator(".execute").click();
+                assertThat(page.locator(".live-responses-table .response .response-col_status"))
+                        .hasText(Pattern.compile("20[14]"));
+                page.navigate(proxy.url() + "/console/keys.html?key=compressible");
+                page.locator("#value").fill("edited");
+                page.locator("#save").click();
+                assertThat(page.locator("#outcome")).hasText("Saved.");
                 page.locator("#follow-list").click();
                 assertThat(page.locator("#follow-state")).hasText("live");
                 page.evaluate("fetch('../kv/console/" + proxy + "', { method: 'PUT', body: 'x' })");
@@ -198,7 +203,7 @@ final class NginxIT {
                 assertThat(browser.requests().stream().skip(earlier)).allMatch(url -> url.startsWith(proxy.url()));
                 page.close();
             }
-            assertThat(browser.complaints()).isEmpty();
+            browser.assertCleanAndOffline();
         }
     }
 

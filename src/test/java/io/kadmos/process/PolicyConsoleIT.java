@@ -3,7 +3,6 @@ package io.kadmos.process;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,18 +37,18 @@ final class PolicyConsoleIT {
             node.send("DELETE", "/kv/tofu/a%20&%20b", "");
             String console = "http://127.0.0.1:" + node.port("local.server.port") + "/console/";
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-            PlaywrightAssertions.setDefaultAssertionTimeout(30_000);
-            page.onDialog(dialog -> dialog.accept());
 
-            page.navigate(console);
-            assertThat(page.locator("#usage")).containsText("<b>/");
-            assertThat(page.locator("#usage meter")).hasAttribute("value", "500133");
+            page.navigate(console + "cluster.html");
+            assertThat(page.locator("#usage tr:has-text('<b>/') .measure")).hasText("48%");
+            Browser.assertLegible(page, "console-usage");
 
             page.navigate(console + "keys.html");
             page.locator("#open-name").fill("tofu/a & b");
             page.locator("#open-key button").click();
             page.locator("#versions").getByText("Revert").click();
-            assertThat(page.locator("#chosen-value")).hasText("the state");
+            Browser.confirm(page);
+            assertThat(page.locator("#value")).hasValue("the state");
+            Browser.assertLegible(page, "console-history");
         }
     }
 }
