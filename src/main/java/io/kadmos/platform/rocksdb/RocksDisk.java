@@ -1,5 +1,6 @@
 package io.kadmos.platform.rocksdb;
 
+import java.util.concurrent.ThreadPoolExecutor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -10,7 +11,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -20,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.storage.BodyTable;
 
 /**
  * A {@link Disk} on RocksDB, with group commit.
@@ -46,8 +50,12 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class RocksDisk implements Disk, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
-    /** Threads for reads that miss the memory: enough to keep a disk busy, few enough for a small container. */
-    private static final int READERS = 2;
+    /** Rows have their own threads, so that they wait neither for large values nor for a few slow reads of repair. */
+    private static final int MAX_ROW_READERS = 16;
+    private static final int BODY_READERS = 2;
+    /** A row of format 1 may hold a value of 1 MiB, so a small heap gets fewer threads. */
+    private static final int HEAP_BYTES_PER_ROW_READER = 16 << 20;
+    private static final Duration IDLE_READER = Duration.ofSeconds(30);
     /** Bounds the values that wait for a busy loop. Each reading thread may hold one more. */
     private static final int MAX_HANDED_OVER_BYTES = 3 << 20;
     /** With a larger overlay, scans wait for the writer. That paces the tasks that alternately scan and write. */
@@ -58,7 +66,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final RocksStore store;
     private final ValueFiles files;
     private final DiskWriter writer;
-    private final ExecutorService readers;
+    private final ExecutorService rowReaders;
+    private final ExecutorService bodyReaders;
     private final BatchReader batchReader;
     private final ExecutorService scanner = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().name("disk-scanner").factory());
@@ -84,10 +93,19 @@ public final class RocksDisk implements Disk, AutoCloseable {
         this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, ballast);
         this.writer = DiskWriter.start(files, freeSpace, loop, listener);
         this.queueBytes = settings.queueBytes();
-        this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
+        this.rowReaders = readers("disk-reader-", Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_ROW_READER,
+                BODY_READERS, MAX_ROW_READERS));
+        this.bodyReaders = readers("disk-body-reader-", BODY_READERS);
         this.batchReader = new BatchReader(store);
         this.maintenance = new DiskMaintenance(store, writer, freeSpace);
         maintenance.start();
+    }
+
+    private static ExecutorService readers(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE_READER.toSeconds(), TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(), Thread.ofPlatform().name(name, 0).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /**
@@ -158,6 +176,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
             callback.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
             return;
         }
+        ExecutorService readers = BodyTable.contains(key) ? bodyReaders : rowReaders;
         store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
             Reading reading = files.read(key);
             int bytes = reading instanceof Reading.Found(var value) ? Math.min(value.length, MAX_HANDED_OVER_BYTES) : 0;
@@ -263,7 +282,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
             scanner.shutdown();
         }
         scanner.close();
-        readers.close();
+        rowReaders.close();
+        bodyReaders.close();
         batchReader.close();
         maintenance.close();
         if (writer.close(CLOSE_TIMEOUT)) {
