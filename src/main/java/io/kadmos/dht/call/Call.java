@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param trace the trace of the client request that caused this call; null if it is not traced
  * @param isReaction whether the call was triggered only by a message from that node, in which case the
  *     anti-amplification limit for unvalidated addresses applies (protocol.md W15)
+ * @param isBulk whether the call is one of many writes that should wait for a busy replica (protocol.md R28)
  */
-public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction) {
+public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction, boolean isBulk) {
 
     /** The timeout is required. */
     public Call {
@@ -21,16 +22,21 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that this node initiates, with an optional trace. */
     public Call(Duration timeout, @Nullable RequestTrace trace) {
-        this(timeout, trace, false);
+        this(timeout, trace, false, false);
     }
 
     /** An untraced call that this node initiates. */
     public static Call within(Duration timeout) {
-        return new Call(timeout, null, false);
+        return new Call(timeout, null);
     }
 
     /** A call that was triggered only by a message from the peer. */
     public static Call inReaction(Duration timeout) {
-        return new Call(timeout, null, true);
+        return new Call(timeout, null, true, false);
+    }
+
+    /** The same call as part of a batch or an import. */
+    public Call inBulk() {
+        return new Call(timeout, trace, isReaction, true);
     }
 }

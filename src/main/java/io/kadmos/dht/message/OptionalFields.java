@@ -1,7 +1,12 @@
 package io.kadmos.dht.message;
 
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import io.kadmos.dht.message.Response.Promised;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Endpoint;
@@ -38,11 +43,14 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x47: the introduced node's features and zone: see {@link Announcement}
  * tag 0x55: the features of a blank node's version, or those of a bootstrap record: u16
  * tag 0x4c: a state transfer accepts a long page: no bytes
+ * tag 0x44: the fingerprint of each response in the message, or zero if it is no state transfer page: u64 ...
+ * tag 0x45: a promised key had no chosen record in the previous epoch: no bytes
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
         @Nullable Endpoint competitor, long since, ClosedTimestamp closedTimestamp, boolean isRestored,
-        Announcement announcement, FeatureSet features, boolean isLongPage) {
+        Announcement announcement, FeatureSet features, boolean isLongPage, List<Long> fingerprints,
+        boolean wasAbsent) {
 
     private static final int MANDATORY_TAG = 0x80;
     private static final int TAG_TRACE = 0x54;
@@ -56,6 +64,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_ANNOUNCEMENT = 0x47;
     private static final int TAG_FEATURES = 0x55;
     private static final int TAG_LONG_PAGE = 0x4c;
+    private static final int TAG_FINGERPRINTS = 0x44;
+    private static final int TAG_WAS_ABSENT = 0x45;
 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
@@ -80,12 +90,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case AlreadyBootstrapped(var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
             case ListStateTransfer list when list.isLong() -> out.u8(TAG_LONG_PAGE).u16(0);
-            case StateTransferPage page -> writeClosedTimestamp(page.closedTimestamp(), out);
-            case SlotsListed(var replies) -> writeClosedTimestamp(replies.stream()
-                    .map(reply -> reply instanceof StateTransferPage page
-                            ? page.closedTimestamp()
-                            : ClosedTimestamp.NONE)
-                    .reduce(ClosedTimestamp.NONE, ClosedTimestamp::and), out);
+            case StateTransferPage page -> writePages(List.of(page), out);
+            case SlotsListed(var replies) -> writePages(replies, out);
+            case Promised promised when promised.wasAbsent() -> out.u8(TAG_WAS_ABSENT).u16(0);
             case Message _ -> {
                 // It has no optional field of its own.
             }
@@ -115,6 +122,20 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         }
     }
 
+    private static void writePages(List<Response> responses, Writer out) {
+        writeClosedTimestamp(responses.stream()
+                .map(response -> response instanceof StateTransferPage page
+                        ? page.closedTimestamp()
+                        : ClosedTimestamp.NONE)
+                .reduce(ClosedTimestamp.NONE, ClosedTimestamp::and), out);
+        List<Long> fingerprints = responses.stream()
+                .map(response -> response instanceof StateTransferPage page ? page.fingerprint() : 0L).toList();
+        if (fingerprints.stream().anyMatch(fingerprint -> fingerprint != 0)) {
+            out.u8(TAG_FINGERPRINTS).u16(fingerprints.size() * Long.BYTES);
+            fingerprints.forEach(out::u64);
+        }
+    }
+
     private static void writeClosedTimestamp(ClosedTimestamp closedTimestamp, Writer out) {
         if (!closedTimestamp.equals(ClosedTimestamp.NONE)) {
             out.u8(TAG_CLOSED_TIMESTAMP).u16(2 * Long.BYTES).u64(closedTimestamp.kept()).u64(closedTimestamp.broken());
@@ -137,6 +158,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
         boolean isRestored = false;
         boolean isLongPage = false;
+        boolean wasAbsent = false;
+        List<Long> fingerprints = List.of();
         Announcement announcement = Announcement.NONE;
         FeatureSet features = FeatureSet.NONE;
         while (bytes.hasRemaining()) {
@@ -164,13 +187,16 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 announcement = Announcement.read(bytes.slice(bytes.position(), length));
             } else if (tag == TAG_FEATURES && length == Short.BYTES) {
                 features = Announcement.features(bytes);
+            } else if (tag == TAG_FINGERPRINTS) {
+                fingerprints = Stream.generate(bytes::getLong).limit(length / Long.BYTES).toList();
             }
+            wasAbsent |= tag == TAG_WAS_ABSENT && length == 0;
             isRestored |= tag == TAG_RESTORED && length == 0;
             isLongPage |= tag == TAG_LONG_PAGE && length == 0;
             bytes.position(end);
         }
         return new OptionalFields(trace, cause, agreedMillis, start, competitor, since, closedTimestamp, isRestored,
-                announcement, features, isLongPage);
+                announcement, features, isLongPage, fingerprints, wasAbsent);
     }
 
     private static int readLength(ByteBuffer bytes) {
@@ -202,8 +228,10 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case ListKeys(var range, var limit, var expectedDigest, _) ->
                 new ListKeys(range, limit, expectedDigest, since);
             case ListStateTransfer(var transfer, var after, _) -> new ListStateTransfer(transfer, after, isLongPage);
-            case StateTransferPage page -> withClosedTimestamp(page);
-            case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withClosedTimestamp).toList());
+            case StateTransferPage page -> completePage(page, 0);
+            case SlotsListed(var replies) -> new SlotsListed(
+                    IntStream.range(0, replies.size()).mapToObj(i -> completePage(replies.get(i), i)).toList());
+            case Promised(var header, var body, var full, _) when wasAbsent -> new Promised(header, body, full, true);
             case Message other -> other;
         };
     }
@@ -212,9 +240,10 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return (isRestored ? who.restored() : who).ofStart(start).announcing(announcement);
     }
 
-    private Response withClosedTimestamp(Response reply) {
-        return reply instanceof StateTransferPage(var active, var rows, var corrupt, var more, _)
-                ? new StateTransferPage(active, rows, corrupt, more, closedTimestamp)
+    private Response completePage(Response reply, int index) {
+        long fingerprint = index < fingerprints.size() ? fingerprints.get(index) : 0;
+        return reply instanceof StateTransferPage(var active, var rows, var corrupt, var more, _, _)
+                ? new StateTransferPage(active, rows, corrupt, more, closedTimestamp, fingerprint)
                 : reply;
     }
 

@@ -159,8 +159,18 @@ public sealed interface Response extends Message {
      *
      * @param full whether the disk is above its high-water mark, so that the gateway applies no write that needs more
      *     space
+     * @param wasAbsent whether the replica knows that no record of the key was chosen in the previous epoch
+     *     (protocol.md R12)
      */
-    record Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full) implements Response {}
+    record Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full, boolean wasAbsent)
+            implements
+                Response {
+
+        /** A promise that says nothing about the previous epoch. */
+        public Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full) {
+            this(header, body, full, false);
+        }
+    }
 
     /** Response to {@link Request.Accept}: the record is accepted and durable. */
     record Accepted() implements Response {}
@@ -285,14 +295,21 @@ public sealed interface Response extends Message {
      * @param corrupt keys in the same range whose rows are corrupt: neither present nor absent (protocol.md T4)
      * @param more whether the responder has more rows after these
      * @param closedTimestamp the responder's closed timestamp, which also binds the new members (protocol.md R22)
+     * @param fingerprint of all the responder's rows in the slot; zero if it sent none (protocol.md T10)
      */
     record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> corrupt, boolean more,
-            ClosedTimestamp closedTimestamp)
+            ClosedTimestamp closedTimestamp, long fingerprint)
             implements
                 Response {
 
         /** Maximum number of rows in a long page. */
         public static final int MAX_ROWS = 1_024;
+
+        /** A page without a fingerprint. */
+        public StateTransferPage(boolean active, List<RowDigest> rows, List<Key> corrupt, boolean more,
+                ClosedTimestamp closedTimestamp) {
+            this(active, rows, corrupt, more, closedTimestamp, 0);
+        }
 
         /** Copies both lists and checks their numbers. */
         public StateTransferPage {

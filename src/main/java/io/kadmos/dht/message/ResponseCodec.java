@@ -65,7 +65,7 @@ final class ResponseCodec {
             case Disagrees(_, var reason) -> out.text(reason);
             case Current(var header, var body) ->
                 out.optional(header, Writer::header).optional(body, Writer::body);
-            case Promised(var header, var body, var full) ->
+            case Promised(var header, var body, var full, _) ->
                 out.optional(header, Writer::header).optional(body, Writer::body).flag(full);
             case DifferingSlots(var slots) -> out.list(slots, Writer::slot);
             case Rows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);
@@ -76,7 +76,7 @@ final class ResponseCodec {
             case Transitions(var transitions, var more) ->
                 out.list(transitions, Writer::slotTransition).flag(more);
             case PreCopied(var slots) -> out.list(slots, Writer::slot);
-            case StateTransferPage(var active, var rows, var corrupt, var more, _) ->
+            case StateTransferPage(var active, var rows, var corrupt, var more, _, _) ->
                 out.flag(active).list(rows, ResponseCodec::writeRow).list(corrupt, Writer::key).flag(more);
             case SlotsListed(var replies) -> out.list(replies, ResponseCodec::writeResponseBody);
             case KeysListed(var served, var rows, var until) ->

@@ -58,7 +58,7 @@ final class ListedSlots {
         return switch (reply) {
             case Response.Rows(var rows, _) -> bytes(rows);
             case Response.SalvagedRows(var rows, _) -> bytes(rows);
-            case Response.StateTransferPage(_, var rows, var corrupt, _, _) ->
+            case Response.StateTransferPage(_, var rows, var corrupt, _, _, _) ->
                 bytes(rows) + corrupt.stream().mapToInt(Key::length).sum() + Short.BYTES * corrupt.size();
             case Response _ -> OTHER_BYTES;
         };

@@ -8,6 +8,7 @@ final class PeerTiming {
     private final RoundTripEstimator roundTrip;
     private int inFlight;
     private boolean isOverdue;
+    private long progressNanos;
 
     /** Seeds the estimate with the round-trip times measured for other peers (RFC 9040). */
     PeerTiming(RoundTripEstimator others) {
@@ -35,7 +36,19 @@ final class PeerTiming {
         isOverdue = false;
     }
 
-    void callBegan() {
+    /** When the peer last accepted a record, or had no call in flight. */
+    long progressNanos() {
+        return progressNanos;
+    }
+
+    void accepted(long nowNanos) {
+        progressNanos = nowNanos;
+    }
+
+    void callBegan(long nowNanos) {
+        if (inFlight == 0) {
+            progressNanos = nowNanos;
+        }
         inFlight++;
     }
 

@@ -21,6 +21,9 @@ final class PeerTimings {
     /** Below this, the pauses of a busy peer look like silence. */
     private static final long MIN_OVERDUE_NANOS = 4_000_000;
 
+    /** A peer that accepts nothing for this long is stalled, not busy. */
+    private static final long STALLED_NANOS = 500_000_000;
+
     /** The least recently called peer comes first. */
     private final SequencedMap<Id, PeerTiming> known = new LinkedHashMap<>(16, 0.75f, true);
     /** The round trips of all peers together: the expectation for a peer that was never measured. */
@@ -56,6 +59,13 @@ final class PeerTimings {
     boolean isOverdue(Id id) {
         PeerTiming peer = known.get(id);
         return peer != null && peer.isOverdue();
+    }
+
+    /** Whether the peer has many calls to answer and still accepts records; see {@link Rpc#isBusy}. */
+    boolean isBusy(Id id, long nowNanos) {
+        PeerTiming peer = known.get(id);
+        return peer != null && peer.inFlight() >= RpcClient.MAX_IN_FLIGHT_PER_PEER / 2
+                && nowNanos - peer.progressNanos() < STALLED_NANOS;
     }
 
     /**

@@ -130,6 +130,11 @@ public final class Rpc implements Caller, HandlerRegistry {
         return client.isOverdue(peer);
     }
 
+    /** Whether half of the calls that a peer may have are in flight, and it has accepted a record in the last 0.5 s. */
+    public boolean isBusy(Id peer) {
+        return client.isBusy(peer);
+    }
+
     /** How long to wait for a peer's response to a small request. */
     public RpcTimeouts waitLimit(Id peer) {
         return client.waitLimit(peer);

@@ -145,6 +145,10 @@ final class RpcClient {
         return peers.isOverdue(peer);
     }
 
+    boolean isBusy(Id peer) {
+        return peers.isBusy(peer, nowNanos());
+    }
+
     /** How long to wait for a peer's response to a small request. */
     RpcTimeouts waitLimit(Id peer) {
         return peers.waitLimit(peer);
@@ -162,7 +166,7 @@ final class RpcClient {
 
     private void begin(OpenCall call, Request request) {
         open.put(call.requestId(), call);
-        call.peer().callBegan();
+        call.peer().callBegan(call.sinceNanos());
         if (call.to().id().equals(channel.self())) {
             loop.execute(() -> server.handleOwn(call.to(), request,
                     response -> loop.execute(() -> responded(call, response))));
@@ -193,6 +197,9 @@ final class RpcClient {
             ignoredBy.accept(call.to());
             end(call, CONTESTED);
             return;
+        }
+        if (response instanceof Response.Accepted) {
+            call.peer().accepted(nowNanos());
         }
         end(call, switch (response) {
             case Response.Busy() -> BUSY;

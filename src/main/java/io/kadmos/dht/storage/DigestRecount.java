@@ -71,6 +71,7 @@ final class DigestRecount {
             for (Listing.Item item : listing.items()) {
                 parts.putIfAbsent(item.key(), Part.of(item.key(), item.header()));
             }
+            listing.corrupt().forEach(key -> parts.putIfAbsent(key, new Part(SlotDigests.hashOfCorrupt(key), 0, 0)));
             if (listing.more()) {
                 countAfter(listing.last());
             } else {

@@ -14,8 +14,10 @@ final class RowEdits {
     private final SlotDigests digests;
     private final KeyIndex index;
     private final BodyTable bodies;
+    private final CompleteSlots complete;
 
-    RowEdits(SlotDigests digests, KeyIndex index, BodyTable bodies) {
+    RowEdits(SlotDigests digests, KeyIndex index, BodyTable bodies, CompleteSlots complete) {
+        this.complete = complete;
         this.bodies = bodies;
         this.digests = digests;
         this.index = index;
@@ -26,6 +28,12 @@ final class RowEdits {
         StoredRecord before = row.recordOrNull();
         List<Edit> edits = new ArrayList<>(4);
         bodies.edit(row, after, edits);
+        if (row.isCorrupt()) {
+            digests.invalidate(row.slot(), row.key());
+        }
+        if (after == null) {
+            complete.erased(row.slot());
+        }
         edits.add(digests.replace(row.slot(), row.key(), header(before), header(after)));
         index.edit(row.key(), before, after).ifPresent(edits::add);
         UploadIndex.edit(row.key(), after).ifPresent(edits::add);

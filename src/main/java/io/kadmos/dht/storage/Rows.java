@@ -60,6 +60,7 @@ public final class Rows {
     private final BodyTable bodies;
     private final RowScans scans;
     private final SlotDigests digests = new SlotDigests();
+    private final CompleteSlots complete = new CompleteSlots();
     private final KeyOrder keyOrder;
     private final RowEdits edits;
     private final Map<Slot, DigestRecount> recounts = new HashMap<>();
@@ -84,7 +85,7 @@ public final class Rows {
         this.loader = new RowLoader(disk, cached, bodies, ceiling, events);
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
-        this.edits = new RowEdits(digests, index, bodies);
+        this.edits = new RowEdits(digests, index, bodies, complete);
     }
 
     /** Sets the listener that is called for every corrupt row that is found. */
@@ -303,6 +304,15 @@ public final class Rows {
     /** The digest of the rows of a slot, which replicas compare (protocol.md R16). */
     public long digest(Slot slot) {
         return digests.of(slot);
+    }
+
+    /** Equal only for replicas with the same rows in a slot, and never zero (protocol.md T10). */
+    public long fingerprint(Slot slot) {
+        return digests.fingerprint(slot);
+    }
+
+    public CompleteSlots completeSlots() {
+        return complete;
     }
 
     /** The number of rows of a slot, including tombstones. */

@@ -15,7 +15,7 @@ import io.kadmos.dht.runtime.Disk.Entry;
 /**
  * For every slot: the sum of the hashes of its rows, the number of its rows and the number of its tombstones. They are
  * written in the same batch as the row. Two replicas with equal rows have equal digests. Different rows have equal
- * digests only by a 64-bit collision, which delays a repair (protocol.md R16) and loses no value.
+ * digests only by a 64-bit collision. Repair and state transfers rely on that (protocol.md R16, T10).
  */
 final class SlotDigests {
 
@@ -50,6 +50,25 @@ final class SlotDigests {
 
     long of(Slot slot) {
         return slot.index() < digests.length ? digests[slot.index()] : 0;
+    }
+
+    /** The digest combined with the number of rows. It is never zero. */
+    long fingerprint(Slot slot) {
+        long fingerprint = of(slot) ^ mix(rows(slot) + 1L);
+        return fingerprint == 0 ? 1 : fingerprint;
+    }
+
+    /** What a corrupt row adds to a digest, so that its replica equals neither one with the row nor one without. */
+    static long hashOfCorrupt(Key key) {
+        return hash(key, Ballot.absentIn(0)) | 1;
+    }
+
+    /**
+     * Notes that a corrupt row is replaced, whose contribution cannot be subtracted. The digest then equals no other
+     * until it is recounted, even if a crash interrupts the recount.
+     */
+    void invalidate(Slot slot, Key key) {
+        put(slot, of(slot) + hashOfCorrupt(key), rows(slot), tombstones(slot));
     }
 
     int tombstones(Slot slot) {

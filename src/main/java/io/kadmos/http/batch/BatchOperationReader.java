@@ -165,7 +165,7 @@ final class BatchOperationReader {
     }
 
     private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
-        PendingOperation<Written> writing = parts.service().beginWrite(requester, order.key(), order.value(),
+        PendingOperation<Written> writing = parts.service().beginWrite(requester.inBulk(), order.key(), order.value(),
                 order.options(), turn);
         long line = lines.number();
         BatchResultFormat format = parts.format();

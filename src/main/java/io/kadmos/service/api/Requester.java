@@ -13,9 +13,10 @@ import io.kadmos.dht.id.Key;
  *
  * @param progress runs after each wait for the node during a stream, so that the client's time limits can restart
  * @param permission throws if the client has lost the right to the operation. It runs before each commit and chunk
+ * @param isBulk whether its writes are part of a batch or an import, and wait for a busy replica
  */
 public record Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit,
-        Runnable permission) {
+        Runnable permission, boolean isBulk) {
 
     /** The node itself, in work that was authorized as a whole. */
     public static final Requester NODE = new Requester(Principal.UNRESTRICTED);
@@ -25,7 +26,7 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
     }
 
     public Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit) {
-        this(principal, trace, progress, audit, () -> {});
+        this(principal, trace, progress, audit, () -> {}, false);
     }
 
     /** Equal for the requests of one token or identity. */
@@ -35,7 +36,12 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
 
     /** The same client, for work on other threads, which must not touch its connection. */
     public Requester detached(@Nullable RequestTrace ofWork) {
-        return new Requester(principal, ofWork, () -> {}, audit, permission);
+        return new Requester(principal, ofWork, () -> {}, audit, permission, isBulk);
+    }
+
+    /** The same client in a batch or an import. */
+    public Requester inBulk() {
+        return new Requester(principal, trace, progress, audit, permission, true);
     }
 
     /** The same client in an operation that a revocation stops, but the expiry of its token does not. */
@@ -45,6 +51,6 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
 
     /** Like {@link #whileAllowed}, with a check that throws if a permission is missing. */
     public Requester whilePermitted(Consumer<Principal> check) {
-        return new Requester(principal, trace, progress, audit, () -> check.accept(principal.ignoringExpiry()));
+        return new Requester(principal, trace, progress, audit, () -> check.accept(principal.ignoringExpiry()), isBulk);
     }
 }

@@ -196,9 +196,9 @@ public final class KeyOperations {
         return outcome;
     }
 
-    /** Applies a mutation without admission control, for a caller that has limits of its own. */
+    /** Applies a mutation of an import, which has limits of its own instead of admission control. */
     public WriteOutcome writeUnlimited(Key key, Mutation mutation) {
-        Timed timed = new Timed(Requester.NODE);
+        Timed timed = new Timed(Requester.NODE.inBulk());
         return timed.awaitWrite(timed.start(call -> node.write(key, mutation, call)), mutation);
     }
 

@@ -48,7 +48,8 @@ public final class NodeCalls implements AutoCloseable {
 
     /** A call with the request deadline and the requester's trace. */
     public Call of(Requester requester) {
-        return requester.trace() == null ? untraced : new Call(untraced.timeout(), requester.trace());
+        Call call = requester.trace() == null ? untraced : new Call(untraced.timeout(), requester.trace());
+        return requester.isBulk() ? call.inBulk() : call;
     }
 
     /** Counts an operation as an in-flight request while the node works on it. @throws Problem at the limit */

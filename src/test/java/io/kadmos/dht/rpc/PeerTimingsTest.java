@@ -24,7 +24,7 @@ class PeerTimingsTest {
     @Test
     void keepsAPeerWithOpenCalls() {
         PeerTiming first = peers.of(id(0));
-        first.callBegan();
+        first.callBegan(0);
         for (int i = 1; i <= PeerTimings.MAX_PEERS; i++) {
             peers.of(id(i));
         }

@@ -96,6 +96,7 @@ public final class RegisterClient {
     private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
     private final int chunkReadsPerMember;
     private final KeyQueues queues;
+    private final BulkWrites bulk;
     private final AsyncSemaphore throttled = new AsyncSemaphore(MAX_THROTTLED_WRITES);
     private BooleanSupplier isExpiryBehind = () -> false;
     private final BooleanSupplier isRestored;
@@ -118,6 +119,7 @@ public final class RegisterClient {
                 new AsyncSemaphore(settings.largestValuesUnderWay()),
                 time, slots.events());
         this.queues = new KeyQueues();
+        this.bulk = new BulkWrites(gateway);
         this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
     }
 
@@ -182,7 +184,15 @@ public final class RegisterClient {
         if (mutation.effect() instanceof Mutation.Effect.Put(var body, _) && Manifest.isIn(body)) {
             throw new IllegalArgumentException("only the commit of an upload may store a manifest");
         }
-        commit(key, mutation, null, call, done);
+        if (!call.isBulk()) {
+            commit(key, mutation, null, call, done);
+            return;
+        }
+        Deadline deadline = Deadline.of(call, gateway.loop());
+        bulk.run(key, deadline, ended -> commit(key, mutation, null, deadline.call(), outcome -> {
+            ended.run();
+            done.accept(outcome);
+        }));
     }
 
     /** Like {@link #write}, but proposes the mutation only in rounds in which the guard holds (protocol.md L3). */

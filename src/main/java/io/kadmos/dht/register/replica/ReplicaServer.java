@@ -126,7 +126,8 @@ public final class ReplicaServer {
                     if (isFull) {
                         row.forbidEarlyAccept();
                     }
-                    row.whenDurable(() -> reply.accept(new Response.Promised(header(record), body, isFull)));
+                    boolean wasAbsent = record == null && rows.completeSlots().contains(prepare.where());
+                    row.whenDurable(() -> reply.accept(new Response.Promised(header(record), body, isFull, wasAbsent)));
                 }
             }
         }));

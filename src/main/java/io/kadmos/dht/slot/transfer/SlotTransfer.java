@@ -58,12 +58,17 @@ final class SlotTransfer {
     private final RowFetch.Count count;
     private final Consumer<Optional<Set<Key>>> done;
     private final Set<Key> obsolete = new LinkedHashSet<>();
+    private final SourceFingerprints fingerprints;
     private @Nullable Gather<CallResult> listing;
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
     private ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
     private boolean over;
+    /** Such a member may have dropped tombstones of the previous epoch. */
+    private boolean usesActiveSource;
     /** A merge ends with its shortest page, so beside a source of an older version, long pages would be wasted. */
     private boolean getsShortPages;
+    /** The digest does not show a corrupt row, which the merge replaces. */
+    private boolean hasCorruptRow;
     /** The transfer then fails, but only at its end, because the tombstones that it stores free space. */
     private boolean lacksSpace;
 
@@ -80,6 +85,7 @@ final class SlotTransfer {
         this.pace = pace;
         this.count = count;
         this.done = done;
+        this.fingerprints = new SourceFingerprints(plan.previous(), plan.needed());
     }
 
     /** How much of the sources' time a transfer may take. */
@@ -100,6 +106,29 @@ final class SlotTransfer {
 
     void start() {
         transferAfter(null);
+    }
+
+    /** Whether the rows of a finished transfer are those of sealed members alone. */
+    boolean isFromSealedSources() {
+        return !usesActiveSource;
+    }
+
+    /** Ends the transfer if this replica has the same rows as enough sources, and otherwise continues it. */
+    private void unlessEqual(Runnable next) {
+        context.closedTimestamps().inherit(closedTimestamp, () -> {
+            long own = context.rows().fingerprint(slot);
+            if (!mayChangeRows()) {
+                fail();
+            } else if (!hasCorruptRow && fingerprints.areSealedWith(own)) {
+                usesActiveSource = false;
+                end(Optional.of(Set.of()));
+            } else if (!hasCorruptRow && fingerprints.isActiveWith(own)) {
+                usesActiveSource = true;
+                end(Optional.of(Set.of()));
+            } else {
+                next.run();
+            }
+        });
     }
 
     private void transferAfter(@Nullable Key after) {
@@ -130,14 +159,16 @@ final class SlotTransfer {
             getsShortPages |= request instanceof ListStateTransfer list && list.isLong()
                     && page.rows().size() <= Response.Rows.MAX_ROWS;
             closedTimestamp = closedTimestamp.and(page.closedTimestamp());
+            fingerprints.add(member, page);
+            hasCorruptRow |= member.equals(context.self()) && !page.corrupt().isEmpty();
+            usesActiveSource |= page.active();
             merge.add(member, page).ifPresent(merged -> applyMerge(merged, after));
         });
     }
 
     private void applyMerge(Merged merged, @Nullable Key after) {
         stopListing();
-        context.closedTimestamps().inherit(closedTimestamp,
-                () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
+        unlessEqual(() -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
     private void stopListing() {
@@ -218,7 +249,7 @@ final class SlotTransfer {
             } else if (upTo != null) {
                 transferAfter(upTo);
             } else {
-                end(lacksSpace ? Optional.empty() : Optional.of(obsolete));
+                end(lacksSpace || !mayChangeRows() ? Optional.empty() : Optional.of(obsolete));
             }
         });
     }

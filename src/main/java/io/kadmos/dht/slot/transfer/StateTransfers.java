@@ -19,6 +19,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
@@ -112,12 +113,32 @@ public final class StateTransfers {
         TransferPlan plan = new TransferPlan(members, previous, needed,
                 after -> new ListStateTransfer(reported, after, after != null && running <= MAX_RUNNING_LONG),
                 () -> isNeeded(slot) && isStill(slot, transition));
-        new SlotTransfer(context, slot, plan, Pace.AT_ONCE, progress::moved, complete -> {
-            complete.ifPresent(
-                    obsolete -> context.table().activate(slot, transition, obsolete, () -> activated(slot)));
-            ended(slot);
-            next();
-        }).start();
+        new Attempt(slot, transition, plan).transfer.start();
+    }
+
+    /** One transfer, and the activation that follows it. */
+    private final class Attempt {
+
+        private final Slot slot;
+        private final ConfigurationTransition transition;
+        private final SlotTransfer transfer;
+
+        Attempt(Slot slot, ConfigurationTransition transition, TransferPlan plan) {
+            this.slot = slot;
+            this.transition = transition;
+            this.transfer = new SlotTransfer(context, slot, plan, Pace.AT_ONCE, progress::moved, complete -> {
+                complete.ifPresent(obsolete -> context.table().activate(slot, transition, obsolete, this::active));
+                ended(slot);
+                next();
+            });
+        }
+
+        private void active() {
+            if (transfer.isFromSealedSources() && !transition.isOfRecovery()) {
+                context.rows().completeSlots().merged(new SlotEpoch(slot, transition.current().epoch()));
+            }
+            activated(slot);
+        }
     }
 
     private void activated(Slot slot) {

@@ -91,9 +91,10 @@ public final class TransferServer {
 
     private void list(Slot slot, ListStateTransfer request, boolean active, Consumer<Response> reply) {
         int limit = request.isLong() ? Response.StateTransferPage.MAX_ROWS : Response.Rows.MAX_ROWS;
+        long fingerprint = rows.fingerprint(slot);
         rows.list(slot, request.after(), limit, found -> reply.accept(found
                 .<Response>map(listing -> new Response.StateTransferPage(active, digests(listing), listing.corrupt(),
-                        listing.more(), closedTimestamps.handOver()))
+                        listing.more(), closedTimestamps.handOver(), fingerprint))
                 .orElseGet(Response.Busy::new)));
     }
 

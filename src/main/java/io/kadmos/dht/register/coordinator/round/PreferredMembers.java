@@ -109,6 +109,11 @@ public final class PreferredMembers {
         return rpc.expectedRoundTrip(member.node());
     }
 
+    /** Whether a member works, but is so far behind that it would soon miss writes (protocol.md R28). */
+    public boolean isBusy(Member member) {
+        return rpc.isBusy(member.node()) && !isSuspected(member);
+    }
+
     /** Whether a member is likely to respond. */
     public boolean isLikelyToRespond(Member member) {
         return rank(member.node()) < SUSPECTED;

@@ -10,8 +10,13 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  *
  * @param held what each member of the quorum holds
  * @param full whether the disk of a member of the quorum is above its high watermark
+ * @param wasAbsent whether a member knows that no record of the key was chosen in the previous epoch
  */
-record Promises(List<ReplicaValue> held, boolean full) {
+record Promises(List<ReplicaValue> held, boolean full, boolean wasAbsent) {
+
+    Promises(List<ReplicaValue> held, boolean full) {
+        this(held, full, false);
+    }
 
     Promises {
         held = List.copyOf(held);

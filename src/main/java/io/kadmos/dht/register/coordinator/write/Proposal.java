@@ -37,6 +37,7 @@ final class Proposal {
     /** Whether a member has rejected the request of the current phase. */
     private boolean isRefused;
     private boolean full;
+    private boolean wasAbsent;
     /** The highest ballot that a member returned with a rejection. */
     private @Nullable Ballot preempted;
     /** What the quorum of the first phase promised. */
@@ -116,8 +117,9 @@ final class Proposal {
             return new Step.Wait();
         }
         return switch (response) {
-            case Response.Promised(var header, var body, var isFull) -> {
+            case Response.Promised(var header, var body, var isFull, var isProof) -> {
                 full |= isFull;
+                wasAbsent |= isProof;
                 yield early == null
                         ? promised(member, List.of(new ReplicaValue(header, body)), now)
                         : promisedAfter(early, member, new ReplicaValue(header, body), isFull, now);
@@ -136,7 +138,7 @@ final class Proposal {
         if (!votes.isWon()) {
             return new Step.Wait();
         }
-        promises = new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full);
+        promises = new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full, wasAbsent);
         return propose(promises, now);
     }
 

@@ -235,6 +235,9 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (promises.areChosen(ballot.epoch())) {
             learnChosen(newest);
         }
+        if (sent != null && isLostWithItsEpoch(promises, sent.epoch, ballot.epoch())) {
+            sent = new Sent(ballot.epoch(), 0, sent.latest);
+        }
         WriteHistory history = current.history(ballot.epoch());
         Optional<AppliedOp> own = own(history, mutation.op());
         if (own.isPresent()) {
@@ -412,6 +415,14 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     /** Whether an entry with the operation ID of this write stems from an earlier request of the client. */
     private boolean isReplay(AppliedOp own) {
         return mutation.op().isKeyed() && !proposedVersions.contains(own.version());
+    }
+
+    /**
+     * Whether the key is absent, and not because it was written and deleted since the epoch of the first ACCEPT. The
+     * ACCEPTs so far then count as sent in this epoch (protocol.md R12).
+     */
+    private static boolean isLostWithItsEpoch(Promises promises, int sentEpoch, int epoch) {
+        return epoch == sentEpoch + 1 && promises.wasAbsent() && promises.newest(epoch).header() == null;
     }
 
     /** Whether the mutation may have dropped out of the history (protocol.md R12). */

@@ -1,0 +1,89 @@
+package io.kadmos.dht.register.coordinator;
+
+import io.kadmos.dht.register.coordinator.round.Deadline;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
+
+/**
+ * Paces the writes of batches and imports by their slowest working replica (protocol.md R28).
+ *
+ * <p>
+ * A write ends when a quorum has accepted it. Without pacing, the two faster members would set the rate, the calls to
+ * the third would reach their limit, and it would miss every further ACCEPT until repair. Event loop only.
+ */
+final class BulkWrites {
+
+    /** Each may add a call to a member that is about to become busy, and all of them must fit below its limit. */
+    static final int MAX_RUNNING = 96;
+    private static final Duration POLL = Duration.ofMillis(2);
+
+    private final GatewayContext gateway;
+    private final Queue<Waiting> line = new ArrayDeque<>();
+    private int running;
+    private boolean isAdmitting;
+    private boolean isPolling;
+
+    /** @param latest the uptime at which the write starts in any case */
+    private record Waiting(Key key, Duration latest, Consumer<Runnable> write) {}
+
+    BulkWrites(GatewayContext gateway) {
+        this.gateway = gateway;
+    }
+
+    /**
+     * Starts a write when no member of its key is busy, and at the latest after half of its time.
+     *
+     * @param write receives what it must run when it has ended
+     */
+    void run(Key key, Deadline deadline, Consumer<Runnable> write) {
+        line.add(new Waiting(key, gateway.loop().uptime().plus(deadline.share(2)), write));
+        admit();
+    }
+
+    private void admit() {
+        if (isAdmitting) {
+            return;
+        }
+        isAdmitting = true;
+        try {
+            while (!line.isEmpty() && mayStart(line.element())) {
+                running++;
+                line.remove().write().accept(this::ended);
+            }
+        } finally {
+            isAdmitting = false;
+            poll();
+        }
+    }
+
+    private void ended() {
+        running--;
+        admit();
+    }
+
+    private boolean mayStart(Waiting next) {
+        return (running < MAX_RUNNING && !hasBusyMember(next.key()))
+                || gateway.loop().uptime().compareTo(next.latest()) >= 0;
+    }
+
+    private boolean hasBusyMember(Key key) {
+        return gateway.table().configuration(gateway.table().slotOf(key))
+                .filter(known -> known.members().stream().anyMatch(gateway.members()::isBusy)).isPresent();
+    }
+
+    private void poll() {
+        if (!line.isEmpty() && !isPolling) {
+            isPolling = true;
+            gateway.loop().schedule(POLL, () -> {
+                isPolling = false;
+                admit();
+            });
+        }
+    }
+}
