@@ -16,6 +16,7 @@ import io.kadmos.simulation.checkers.LinearizabilityChecker;
 import io.kadmos.simulation.checkers.LinearizabilityChecker.Verdict;
 import io.kadmos.simulation.clients.CounterClients;
 import io.kadmos.simulation.clients.ListingClients;
+import io.kadmos.simulation.clients.TransactionClients;
 import io.kadmos.simulation.clients.WatchClients;
 import io.kadmos.simulation.clients.Workload;
 import io.kadmos.simulation.cluster.Cluster;
@@ -48,6 +49,7 @@ public final class Simulation {
     private final Operator operator;
     private final Workload workload;
     private final CounterClients counters;
+    private final TransactionClients transactions;
     private final ListingClients listings;
     private final WatchClients subscribers;
     /** The time after healing from which all nodes have a trusted clock. */
@@ -63,6 +65,7 @@ public final class Simulation {
         this.operator = new Operator(world, cluster, options);
         this.workload = new Workload(world, cluster, options);
         this.counters = new CounterClients(world, cluster, options);
+        this.transactions = new TransactionClients(world, cluster, workload, options);
         this.listings = new ListingClients(world, cluster, workload, options);
         this.subscribers = new WatchClients(world, cluster, workload, options);
     }
@@ -81,6 +84,12 @@ public final class Simulation {
         return new Simulation(SimulationOptions.of(seed)).run();
     }
 
+    /** Makes clients run many transactions, as they otherwise do in half of the seeds. */
+    public Simulation withTransactions() {
+        transactions.insist();
+        return this;
+    }
+
     public Report run() {
         if (options.snapshotsEmptyDisks()) {
             cluster.machines().forEach(machine -> machine.disk().takeSnapshot());
@@ -96,12 +105,14 @@ public final class Simulation {
         }
         workload.start();
         counters.start();
+        transactions.start();
         listings.start();
         subscribers.start();
         nemesis.start();
         cluster.nodes().releases().start();
-        until(SAFETY_BOUND, workload::isDone);
+        until(SAFETY_BOUND, () -> workload.isDone() && transactions.isDone());
         workload.stop();
+        transactions.stop();
         counters.stop();
         listings.stop();
         cluster.nodes().releases().heal();
@@ -137,6 +148,7 @@ public final class Simulation {
         }
         cluster.placement().checkAtRest();
         until(TO_HEAR_THE_TIME, () -> false);
+        finishTransactions();
         certainFrom = world.scheduler().nowNanos() - 1;
         for (Key key : workload.history().keys()) {
             pendingReads += cluster.present().size();
@@ -159,6 +171,15 @@ public final class Simulation {
             nemesis.breakLinks();
             cluster.placement().awaitRest();
         }
+    }
+
+    /** The replicas must remove every lock and record before a client meets one (protocol.md X6). */
+    private void finishTransactions() {
+        if (!until(LIVENESS_BOUND, () -> transactions.history().unfinished().isEmpty()) && world.findings().isEmpty()) {
+            world.findings().add("locks or transaction records remain " + LIVENESS_BOUND + " after healing: "
+                    + transactions.history().unfinished());
+        }
+        transactions.readAll(key -> world.findings().add(key, "not readable after healing"));
     }
 
     /** Returns false if that would be one lost disk too many. */
@@ -204,7 +225,7 @@ public final class Simulation {
     }
 
     private boolean isEachReadyAndIdle() {
-        return isEachReady() && workload.isDone();
+        return isEachReady() && workload.isDone() && transactions.isDone();
     }
 
     private boolean isEachReady() {
@@ -239,6 +260,7 @@ public final class Simulation {
 
     private Report judge() {
         cluster.nodes().releases().checkFormats();
+        transactions.history().judge();
         LinearizabilityChecker checker = new LinearizabilityChecker(cluster.expiryWindow(certainFrom));
         for (Key key : workload.history().keys()) {
             switch (checker.check(workload.history().of(key), cluster.invariants().traces(key))) {

@@ -149,6 +149,13 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
                 300, false, Duration.ofMillis(400), LARGE_CACHE, false, Topology.NEAREST);
     }
 
+    /** Processes crash and pause and are partitioned, while datagrams are delayed and lost. */
+    public static SimulationOptions interrupted(long seed) {
+        return new SimulationOptions(seed, USUAL_COPIES, 0, USUAL_COPIES, FEW_SLOTS,
+                EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.PARTITIONS, Fault.PAUSES), true, 4,
+                250, false, Duration.ofMillis(400), LARGE_CACHE, false, Topology.NEAREST);
+    }
+
     public boolean has(Fault fault) {
         return faults.contains(fault);
     }

@@ -1,11 +1,10 @@
 package io.kadmos.dht.message;
 
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import io.kadmos.dht.message.Response.Promised;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +18,7 @@ import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.message.Response.Pong;
+import io.kadmos.dht.message.Response.Promised;
 import io.kadmos.dht.message.Response.SlotsListed;
 import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.Response.Welcome;

@@ -63,8 +63,9 @@ public final class ReplicaInvariants implements Consumer<RowWrite> {
             findings.add(key, "machine " + write.machine() + " writes a damaged row");
             return;
         }
-        traces(key).seen(after);
-        chunks.written(key, after);
+        StoredRecord unlocked = new StoredRecord(after.header().unlocked(), after.body());
+        traces(key).seen(unlocked);
+        chunks.written(key, unlocked);
         Optional<StoredRecord> before = Optional.ofNullable(write.before())
                 .flatMap(row -> DurableRows.read(row, write.bodyBefore()));
         if (before.filter(held -> after.accepted().isBelow(held.accepted())).isPresent() && hasVote.test(write)) {
@@ -75,8 +76,8 @@ public final class ReplicaInvariants implements Consumer<RowWrite> {
         if (sameBallot != null && !sameBallot.equals(after)) {
             findings.add(key, "two records at one ballot: " + sameBallot.header() + " and " + after.header());
         }
-        StoredRecord sameVersion = byVersion.putIfAbsent(new Written(key, after.header().version()), after);
-        if (sameVersion != null && !isSameValue(sameVersion, after)) {
+        StoredRecord sameVersion = byVersion.putIfAbsent(new Written(key, after.header().version()), unlocked);
+        if (sameVersion != null && !isSameValue(sameVersion, unlocked)) {
             findings.add(key, "two values of one version: " + sameVersion.header() + " and " + after.header());
         }
     }

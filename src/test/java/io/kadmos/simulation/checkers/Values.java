@@ -34,7 +34,12 @@ public final class Values {
 
     /** Generates a value of random size for an attempt. */
     public Body draw(int attempt) {
-        byte[] bytes = new byte[size()];
+        return draw(attempt, Body.MAX_VALUE_BYTES);
+    }
+
+    /** Generates a value of at most this size. */
+    public Body draw(int attempt, int maxBytes) {
+        byte[] bytes = new byte[Math.min(size(), maxBytes)];
         random.nextBytes(bytes);
         Body body = new Body(TYPE + attempt, attempt % 2 == 0 ? Body.NOT_ENCODED : ENCODING, Bytes.wrap(bytes));
         written.put(attempt, body);

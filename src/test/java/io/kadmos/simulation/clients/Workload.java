@@ -100,6 +100,15 @@ public final class Workload {
         return gateway;
     }
 
+    Values values() {
+        return values;
+    }
+
+    /** Another client may remove the value of a key. */
+    void mayEnd(Key key) {
+        ending.add(key);
+    }
+
     /** Starts all clients. */
     public void start() {
         busyClients = options.clients();

@@ -40,14 +40,14 @@ public final class Releases {
         OLD,
         /** This version without any feature setting. */
         NEW,
-        /** This version with a value limit above 1 MiB. */
+        /** This version with a value limit above 1 MiB, and transactions. */
         OPTED_IN;
 
         public NodeProfile profile() {
             return switch (this) {
                 case OLD -> NodeProfile.NONE;
                 case NEW -> NodeProfile.DEFAULT;
-                case OPTED_IN -> NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES);
+                case OPTED_IN -> NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES).requesting(Feature.TRANSACTIONS);
             };
         }
     }

@@ -247,6 +247,90 @@ enum Mutant {
     /** A value is archived after it was replaced. */
     COPY_AFTER_WRITE(Shape.HISTORY_WITH_CRASHES, "register.CopyAfterWriteMutant",
             "register.ArchivingWrite#replace"),
+    /** A transaction locks its keys before its record exists. */
+    LOCK_BEFORE_RECORD(Shape.TRANSACTIONS, "register.transaction.LockBeforeRecordMutant",
+            "register.transaction.TransactionRecords#create", "register.transaction.TransactionRecords#commit"),
+    /** A key that a transaction only reads or compares is not locked. */
+    COMPARED_KEY_UNLOCKED(Shape.TRANSACTIONS, "register.coordinator.write.ComparedKeyUnlockedMutant",
+            "register.coordinator.write.LockRound#decide"),
+    /** A transaction that writes nothing returns its reads although it was aborted. */
+    ELSE_WITHOUT_COMMIT(Shape.TRANSACTIONS, "register.transaction.ElseWithoutCommitMutant",
+            "register.transaction.TransactionRecords#abort"),
+    /** A reader that finds no record returns the value under the lock. */
+    ABSENT_RETURNS_OLD(Shape.TRANSACTIONS, "register.transaction.AbsentReturnsOldMutant",
+            "register.transaction.LockResolver#resolve"),
+    /** A lock counts as removed when one member has removed it. */
+    CLEANUP_BEFORE_CHOSEN(Shape.TRANSACTIONS, "register.coordinator.write.CleanupBeforeChosenMutant",
+            "register.coordinator.write.UnlockRound#confirm"),
+    /** A gateway removes its locks when the outcome of its commit is unknown. */
+    UNLOCK_AFTER_TIMEOUT(Shape.TRANSACTIONS, "register.transaction.UnlockAfterTimeoutMutant",
+            "register.transaction.LockResolver#decide"),
+    /** A slow gateway removes the lock of a later transaction. */
+    ANY_LOCK_RESOLVED(Shape.TRANSACTIONS, "register.coordinator.write.AnyLockResolvedMutant",
+            "register.coordinator.write.UnlockRound#isOwn"),
+    /** One member's copy of a transaction record is believed. */
+    STATE_READ_LOCALLY(Shape.TRANSACTIONS, "register.transaction.StateReadLocallyMutant",
+            "register.transaction.TransactionRecords#read"),
+    /** The lock of an absent key is dropped like a tombstone. */
+    LOCK_IS_TOMBSTONE(Shape.LOCK_IN_A_NEW_EPOCH, "register.upkeep.LockIsTombstoneMutant",
+            "register.upkeep.OldTombstones#isForgettable"),
+    /** A locked value expires, and its lock with it. */
+    LOCK_EXPIRES(Shape.TRANSACTIONS, "record.LockExpiresMutant",
+            "record.RecordHeader#isExpiredAt"),
+    /** A write fails its condition on the version under a lock. */
+    REFUSED_UNDER_LOCK(Shape.TRANSACTIONS, "register.coordinator.write.RefusedUnderLockMutant",
+            "register.coordinator.write.Write#decide"),
+    /** A listing reports a locked record like any other. */
+    LOCK_LISTED(Shape.TRANSACTIONS, "register.coordinator.listing.LockListedMutant",
+            "register.coordinator.listing.ListedKey#isLocked"),
+    /** A subscriber is told the locked record instead of the state under the lock. */
+    LOCK_REPORTED(Shape.TRANSACTIONS, "record.LockReportedMutant",
+            "record.Summary#unlocked"),
+    /** A transaction evicts an idempotent write from the history without an idempotency record. */
+    RESOLVE_SKIPS_RECEIPT(Shape.TRANSACTIONS, "register.coordinator.write.ResolveSkipsReceiptMutant",
+            "register.coordinator.write.LockRound#needsIdempotencyRecord"),
+    /** A replica stores a lock in a directory that older versions can open. */
+    LOCK_BEFORE_FORMAT(Shape.LOCK_BEFORE_THE_GATE, "storage.LockBeforeFormatMutant",
+            "storage.NodeMetadata#requirePermanent"),
+    /** A member accepts early although it holds a newer record than the basis. */
+    BASIS_IGNORED(Shape.INTERRUPTED, "register.replica.BasisIgnoredMutant",
+            "register.replica.Acceptor#admitsEarly"),
+    /** An absent row admits an early ACCEPT whose basis is of an older epoch. */
+    BASIS_WITHOUT_FLOOR(Shape.EARLY_OVER_AN_ABSENCE, "register.replica.BasisWithoutFloorMutant",
+            "register.replica.Acceptor#admitsEarly"),
+    /** A member accepts early without having promised the ballot. */
+    PROMISE_UNCHECKED(Shape.EARLY_ON_A_FULL_DISK, "storage.PromiseUncheckedMutant",
+            "storage.Row#allowsEarlyAccept"),
+    /** A member that has reported a full disk accepts early. */
+    EARLY_WHEN_FULL(Shape.EARLY_ON_A_FULL_DISK, "storage.EarlyWhenFullMutant",
+            "storage.Row#forbidEarlyAccept"),
+    /** The near member accepts before the far promise has arrived. */
+    NEAR_ACCEPTS_EARLY(Shape.INTERRUPTED, "register.coordinator.round.NearAcceptsEarlyMutant",
+            "register.coordinator.round.PreferredMembers#ask"),
+    /** An early ACCEPT goes to both other members. */
+    SENT_TO_BOTH(Shape.INTERRUPTED, "register.coordinator.round.SentToBothMutant",
+            "register.coordinator.round.PreferredMembers#ask", "register.coordinator.round.PreferredMembers#fastestFirst"),
+    /** A declined early ACCEPT counts as never sent. */
+    DECLINE_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.DeclineWithdrawsMutant",
+            "register.coordinator.write.Proposal#onEarlyResponse"),
+    /** An early ACCEPT counts as never sent when its PREPARE is preempted. */
+    PREEMPTION_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.PreemptionWithdrawsMutant",
+            "register.coordinator.write.Proposal#onPrepareResponse"),
+    /** The third member's promise withdraws an early ACCEPT. */
+    THIRD_PROMISE_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.ThirdPromiseWithdrawsMutant",
+            "register.coordinator.write.EarlyAccept#judge"),
+    /** A write fails its condition on the near member's promise alone. */
+    ONE_PROMISE_IS_CHOSEN(Shape.INTERRUPTED, "register.coordinator.write.OnePromiseIsChosenMutant",
+            "register.coordinator.write.Proposal#proposeEarly"),
+    /** A replica activates because it equals one sealed member, which may be itself. */
+    SAME_FROM_ONE(Shape.MOVING, "slot.transfer.SameFromOneMutant",
+            "slot.transfer.SourceFingerprints#areSealedWith"),
+    /** A digest still counts a corrupt row that was erased before a crash. */
+    SAME_WHILE_RECOUNTING(Shape.RECOUNT_INTERRUPTED, "storage.SameWhileRecountingMutant",
+            "storage.SlotDigests#invalidate"),
+    /** A replica that has dropped tombstones claims that a key was not written. */
+    ABSENT_AFTER_ERASING(Shape.LATE_RETRY, "storage.AbsentAfterErasingMutant",
+            "storage.CompleteSlots#erased"),
     /** A member that responds twice is counted twice. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.write.MemberCountedTwiceMutant",
             "register.coordinator.write.Proposal#onAcceptResponse",

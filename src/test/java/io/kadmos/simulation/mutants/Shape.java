@@ -7,8 +7,11 @@ import java.util.function.LongFunction;
 
 import io.kadmos.dht.register.coordinator.write.IdempotencyRecordCases;
 import io.kadmos.dht.register.coordinator.write.SentCases;
+import io.kadmos.dht.register.replica.EarlyOverAnAbsence;
+import io.kadmos.dht.register.upkeep.LockInANewEpoch;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
+import io.kadmos.dht.storage.StorageCases;
 import io.kadmos.simulation.Simulation;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.scenarios.BootstrapCoordinatorScenario;
@@ -40,6 +43,20 @@ public enum Shape {
     JOINED_AND_RESTARTING(run(SimulationOptions::joinedAndRestarting)),
     /** Machines join and leave. */
     MOVING(run(SimulationOptions::moving)),
+    /** Crashes, pauses and partitions. */
+    INTERRUPTED(run(SimulationOptions::interrupted)),
+    /** Crashes, pauses and partitions, while clients run many transactions. */
+    TRANSACTIONS(seed -> ending(new Simulation(SimulationOptions.interrupted(seed)).withTransactions().run().findings())),
+    /** The far member of an early ACCEPT has a full disk. */
+    EARLY_ON_A_FULL_DISK(RetryScenarios::earlyOnAFullDisk),
+    /** The basis of an early ACCEPT is a leftover of an older epoch. */
+    EARLY_OVER_AN_ABSENCE(rare("a withdrawn record is accepted", EarlyOverAnAbsence::isAccepted)),
+    /** A lock outlasts the tombstones of its epoch. */
+    LOCK_IN_A_NEW_EPOCH(rare("a lock is dropped", LockInANewEpoch::isDropped)),
+    /** A lock reaches a replica that has not turned transactions on yet. */
+    LOCK_BEFORE_THE_GATE(rare("an older version would open a directory with a lock", StorageCases::storesLockInOldFormat)),
+    /** A crash interrupts the recount of a digest. */
+    RECOUNT_INTERRUPTED(rare("different rows have one fingerprint", StorageCases::equalsAfterInterruptedRecount)),
     /** A member comes back with an empty disk. */
     NEW_DISK(DiskScenarios::newDisk),
     /** A member comes back with a rolled-back disk. */

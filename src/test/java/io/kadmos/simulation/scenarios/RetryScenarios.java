@@ -1,5 +1,6 @@
 package io.kadmos.simulation.scenarios;
 
+import static io.kadmos.simulation.script.Facts.hasLeft;
 import static io.kadmos.simulation.script.Facts.hasWritten;
 import static io.kadmos.simulation.script.Facts.holds;
 import static io.kadmos.simulation.script.Facts.isActive;
@@ -7,15 +8,26 @@ import static io.kadmos.simulation.script.Facts.isReady;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.runtime.Partition;
+import io.kadmos.simulation.script.DidNotHappenError;
 import io.kadmos.simulation.script.Ending;
+import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Scripted scenarios in which a gateway retries a write after many other events, or reuses ballots and versions. */
@@ -109,6 +121,43 @@ public final class RetryScenarios {
                         script.contradict(third.write() + " ends as " + third.outcome().getNow(null));
                     }
                 });
+    }
+
+    /** The other members report full disks in their promises, so the gateway withdraws its early ACCEPT. */
+    public static Ending earlyOnAFullDisk(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(0, "old");
+            script.machine(1).disk().full(true);
+            script.machine(2).disk().full(true);
+            if (!(script.reply(script.beginPut(0, "new").outcome()) instanceof NotApplied)) {
+                throw new DidNotHappenError("the write is refused");
+            }
+            script.pass(Duration.ofSeconds(1));
+            script.crash(0);
+            script.mayOnlyRead(1, "old");
+        });
+    }
+
+    /** The slot is sealed between the promises for a new key and its ACCEPT. */
+    public static Ending createdAcrossEpochs(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 4), script -> {
+            List<CompletableFuture<WriteOutcome>> writes = new ArrayList<>();
+            script.slowNetwork(SLOW_DATAGRAMS);
+            script.drain(3);
+            while (!hasLeft(3).isTrueIn(script) && writes.size() < 4_000) {
+                Mutation put = new Mutation(OpId.once(writes.size()), Conditions.NONE,
+                        new Mutation.Effect.Put(Scenario.body("value"), null));
+                writes.add(script.machine(writes.size() % 3).node().orElseThrow().write(Key.of("new-" + writes.size()),
+                        put, Call.within(Duration.ofSeconds(10))));
+                script.pass(Duration.ofMillis(5));
+            }
+            script.expect(hasLeft(3));
+            List<WriteOutcome> failed = writes.stream().map(script::reply)
+                    .filter(outcome -> !(outcome instanceof Written)).toList();
+            if (!failed.isEmpty()) {
+                script.contradict(failed.size() + " of " + writes.size() + " writes end like " + failed.getFirst());
+            }
+        });
     }
 
     /** A node restarts with its clock set to the exact time of an earlier write. */

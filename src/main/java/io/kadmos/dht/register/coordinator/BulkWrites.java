@@ -1,12 +1,12 @@
 package io.kadmos.dht.register.coordinator;
 
-import io.kadmos.dht.register.coordinator.round.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 

@@ -1,9 +1,9 @@
 package io.kadmos.dht.slot.transfer;
 
-import io.kadmos.dht.message.Response.StateTransferPage;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 

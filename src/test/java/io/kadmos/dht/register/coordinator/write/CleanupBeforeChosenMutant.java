@@ -1,0 +1,15 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
+
+/** Mutant: a lock counts as removed when one member has removed it. */
+final class CleanupBeforeChosenMutant {
+
+    private CleanupBeforeChosenMutant() {}
+
+    static Decision confirm(UnlockRound round, Promises promises, Ballot ballot, TrustedTime now) {
+        return new Decision.Resolution(new Result.Kept(promises.newest(ballot.epoch())));
+    }
+}

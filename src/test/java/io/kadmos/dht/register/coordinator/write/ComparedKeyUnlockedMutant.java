@@ -1,0 +1,20 @@
+package io.kadmos.dht.register.coordinator.write;
+
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.simulation.mutants.Private;
+
+/** Mutant: a key that a transaction only reads or compares is not locked. */
+final class ComparedKeyUnlockedMutant {
+
+    private ComparedKeyUnlockedMutant() {}
+
+    static Decision decide(LockRound round, Promises promises, Ballot ballot, TrustedTime now) {
+        Decision decision = round.decide(promises, ballot, now);
+        return Private.get(round, "intent") == LockRound.Intent.READ
+                && decision instanceof Decision.Propose(var record, var result)
+                        ? new Decision.Propose(new StoredRecord(record.header().unlocked(), record.body()), result)
+                        : decision;
+    }
+}

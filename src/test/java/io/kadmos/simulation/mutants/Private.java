@@ -1,0 +1,31 @@
+package io.kadmos.simulation.mutants;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+
+/** Lets a mutant reach the private members of its target, so that production code need not expose them. */
+public final class Private {
+
+    private Private() {}
+
+    public static Object get(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(name, e);
+        }
+    }
+
+    /** Calls a method without parameters. */
+    public static void run(Object owner, String name) {
+        try {
+            Method method = owner.getClass().getDeclaredMethod(name);
+            method.setAccessible(true);
+            method.invoke(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(name, e);
+        }
+    }
+}
