@@ -33,7 +33,6 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
      */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "DELETE", "POST", "PATCH", "OPTIONS",
             "LOCK", "UNLOCK", "PROPFIND", "MKCOL", "COPY", "MOVE", "PROPPATCH");
-    private static final String ROUTE = "/kv/{key}";
 
     private final SdkTracerProvider provider;
     private final Tracer tracer;
@@ -52,15 +51,16 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
     }
 
     /**
-     * Begins the span of a request for a key.
+     * Begins the span of a request for keys.
      *
+     * @param route the template of the path, which contains no key
      * @param parent the trace context of the client; null if it sent none
      */
-    public RequestSpan begin(String method, @Nullable TraceContext parent) {
+    public RequestSpan begin(String method, String route, @Nullable TraceContext parent) {
         String known = METHODS.contains(method) ? method : "_OTHER";
-        Span span = tracer.spanBuilder(known + " " + ROUTE).setSpanKind(SpanKind.SERVER)
+        Span span = tracer.spanBuilder(known + " " + route).setSpanKind(SpanKind.SERVER)
                 .setParent(parent == null ? Context.root() : SpanContexts.remote(parent))
-                .setAttribute(SpanAttributes.METHOD, known).setAttribute(SpanAttributes.ROUTE, ROUTE).startSpan();
+                .setAttribute(SpanAttributes.METHOD, known).setAttribute(SpanAttributes.ROUTE, route).startSpan();
         return new RequestSpan(span, parent, tracer, self);
     }
 

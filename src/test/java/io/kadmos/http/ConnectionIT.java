@@ -159,12 +159,12 @@ final class ConnectionIT {
     void anotherAddressGetsItsShareWhileAllConnectionsWaitForReads() throws Exception {
         CountDownLatch reading = new CountDownLatch(CONNECTIONS);
         Semaphore finish = new Semaphore(0);
-        RequestTracing slowReads = (method, parent) -> {
+        RequestTracing slowReads = (method, route, parent) -> {
             if (method.equals("HEAD")) {
                 reading.countDown();
                 finish.acquireUninterruptibly();
             }
-            return RequestTracing.PASSING.begin(method, parent);
+            return RequestTracing.PASSING.begin(method, route, parent);
         };
         List<Socket> sockets = new ArrayList<>();
         InetAddress node = InetAddress.getLoopbackAddress();

@@ -22,6 +22,7 @@ import io.kadmos.dht.record.TraceContext;
 
 final class TracingTest {
 
+    private static final String ROUTE = "/kv/{key}";
     private static final TraceContext WANTED = new TraceContext(0x4bf9, 0x2f35, 0xf067, (byte) 1);
     private static final TraceContext UNWANTED = new TraceContext(0x4bf9, 0x2f35, 0xf067, (byte) 0);
     private static final Contact SELF = contact("alice", 1);
@@ -31,7 +32,7 @@ final class TracingTest {
 
     @Test
     void tracesWhatItsClientWantsTraced() {
-        RequestSpan request = tracing(0).begin("GET", WANTED);
+        RequestSpan request = tracing(0).begin("GET", ROUTE, WANTED);
         String context = watched(request).context().toString();
         ask(request, OTHER, "query", CallEnd.ANSWERED);
         request.responded(200);
@@ -48,7 +49,7 @@ final class TracingTest {
 
     @Test
     void eachRpcHasItsOwnSpanUnderItsRequest() {
-        RequestSpan request = tracing(1).begin("PUT", null);
+        RequestSpan request = tracing(1).begin("PUT", ROUTE, null);
         TraceContext asked = ask(request, OTHER, "prepare", CallEnd.ANSWERED);
         ask(request, OTHER, "accept", CallEnd.TIMED_OUT);
         ask(request, SELF, "query", CallEnd.REFUSED);
@@ -72,7 +73,7 @@ final class TracingTest {
     @Test
     void propagatesAnUnsampledContext() {
         Tracing tracing = tracing(1);
-        RequestSpan request = tracing.begin("GET", UNWANTED);
+        RequestSpan request = tracing.begin("GET", ROUTE, UNWANTED);
         assertThat(request.trace()).isEqualTo(new RequestTrace.Passing(UNWANTED));
         request.responded(200);
         tracing.accept(new NodeEvent.TracedRequestServed(UNWANTED, OTHER, "query", "current", Duration.ofMillis(2)));
@@ -82,7 +83,7 @@ final class TracingTest {
 
     @Test
     void doesNotTraceUnsampledRequests() {
-        RequestSpan request = tracing(0).begin("GET", null);
+        RequestSpan request = tracing(0).begin("GET", ROUTE, null);
         assertThat(request.trace()).isNull();
         request.responded(200);
 
@@ -104,7 +105,7 @@ final class TracingTest {
 
     @Test
     void namesNoSpanAfterAWordThatAClientInvents() {
-        tracing(1).begin("BREW", null).responded(405);
+        tracing(1).begin("BREW", ROUTE, null).responded(405);
 
         assertThat(kept.spans()).singleElement().extracting(SpanData::getName).isEqualTo("_OTHER /kv/{key}");
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.kadmos.http.RunningGateway;
 import io.kadmos.process.SpanCollector.Received;
 
 /** Tests the spans that real nodes export to a collector for client requests. */
@@ -55,6 +56,23 @@ final class TracingIT {
             assertThat(trace.toString()).doesNotContain("private-matters", "business");
             // A node exports its spans in order, so any spans of the earlier requests would have arrived.
             assertThat(collector.spans()).extracting(Received::trace).containsOnly(wanted);
+        }
+    }
+
+    @Test
+    void namesTheSpanOfATransactionAfterItsRoute() throws Exception {
+        try (SpanCollector collector = new SpanCollector();
+                RunningGateway node = RunningGateway.start(ProcessCluster.LONG_DEADLINE,
+                        "--kadmos.tracing.endpoint=" + collector.endpoint())) {
+            String wanted = "2".repeat(32);
+            assertThat(node.send("POST", "/txn", "{\"then\":[{\"delete\":\"" + KEY + "\"}]}",
+                    "traceparent: 00-" + wanted + "-" + CLIENT_SPAN + "-01").statusCode()).isEqualTo(200);
+            List<Received> trace = collector.await(wanted,
+                    spans -> spans.stream().anyMatch(each -> each.parent().equals(CLIENT_SPAN)));
+
+            assertThat(trace).filteredOn(each -> each.parent().equals(CLIENT_SPAN)).singleElement()
+                    .returns("POST /txn", Received::name).returns("/txn", root -> root.says("http.route"));
+            assertThat(trace.toString()).doesNotContain("private-matters");
         }
     }
 

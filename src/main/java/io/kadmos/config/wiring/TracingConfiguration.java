@@ -39,8 +39,8 @@ class TracingConfiguration {
 
     @Bean
     RequestTracing requestTracing(Tracing tracing) {
-        return (method, parent) -> {
-            RequestSpan span = tracing.begin(method, parent);
+        return (method, route, parent) -> {
+            RequestSpan span = tracing.begin(method, route, parent);
             return new RequestTracing.Traced(span.trace(), span::responded);
         };
     }

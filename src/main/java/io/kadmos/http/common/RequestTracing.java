@@ -12,7 +12,7 @@ import io.kadmos.dht.record.TraceContext;
 public interface RequestTracing {
 
     /** Records nothing; passes the client's trace context on to the nodes that the gateway asks. */
-    RequestTracing PASSING = (_, parent) -> parent == null
+    RequestTracing PASSING = (_, _, parent) -> parent == null
             ? Traced.NOT
             : new Traced(new RequestTrace.Passing(parent), _ -> {});
 
@@ -20,14 +20,16 @@ public interface RequestTracing {
      * Begins the trace of a request.
      *
      * @param method the method as the client sent it; any word is possible
+     * @param route the template of the path, which contains no key
      * @param parent the trace context of the client; null if it sent none
      */
-    Traced begin(String method, @Nullable TraceContext parent);
+    Traced begin(String method, String route, @Nullable TraceContext parent);
 
     /** Begins the trace of a request; a malformed {@code traceparent} counts as absent. */
     default Traced begin(HttpServletRequest request) {
         String header = request.getHeader("traceparent");
-        return begin(request.getMethod(), header == null ? null : TraceContext.parse(header).orElse(null));
+        String route = KeyPath.TRANSACTIONS.equals(request.getRequestURI()) ? KeyPath.TRANSACTIONS : "/kv/{key}";
+        return begin(request.getMethod(), route, header == null ? null : TraceContext.parse(header).orElse(null));
     }
 
     /**
