@@ -54,12 +54,17 @@ public final class Entry {
 
     /** The entry in a listing, event or batch result. If its value was omitted, the key is read and may be gone. */
     static Optional<Entry> of(Nodes nodes, String key, Json fields) {
+        return within(key, fields).or(() -> read(nodes, key));
+    }
+
+    /** The entry whose value is in these fields; empty if they have no value. */
+    static Optional<Entry> within(String key, Json fields) {
         if (fields.has("text")) {
             return Optional.of(new Entry(key, fields.text("text").getBytes(StandardCharsets.UTF_8), fields));
         }
         return fields.has("value")
                 ? Optional.of(new Entry(key, Base64.getDecoder().decode(fields.text("value")), fields))
-                : read(nodes, key);
+                : Optional.empty();
     }
 
     public String key() {

@@ -12,8 +12,10 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -156,6 +158,31 @@ public final class KadmosClient implements AutoCloseable {
     public byte[] updateBytes(String key, Function<Optional<byte[]>, byte[]> function) {
         return translating(() -> new Update(nodes, key, Operation.BINARY)
                 .run(current -> function.apply(current.map(Entry::bytes))));
+    }
+
+    /**
+     * Changes several texts atomically and at most once. The function edits a map of the keys that exist: it puts a key
+     * to write it, and removes a key to delete it. A replaced value keeps its expiry and its content type. The function
+     * is called again whenever another client has changed one of the keys in between, so it must have no side effects.
+     * The limits are those of {@link #transact}.
+     *
+     * @param keys all keys that the function reads or changes
+     * @return the map as it was stored
+     */
+    public Map<String, String> updateAll(List<String> keys, Consumer<Map<String, String>> function) {
+        return translating(() -> new MultiKeyUpdate(nodes, keys).run(function));
+    }
+
+    /**
+     * Runs operations atomically and at most once, and returns their results in the same order. Gets alone read one
+     * consistent state. A transaction has at most 128 keys, 64 KiB per value and 512 KiB in total, and writes each key
+     * at most once.
+     *
+     * @throws KadmosException with status 412 if the condition of a write does not hold before the first operation; no
+     *     operation is applied then
+     */
+    public List<Operation.Result> transact(List<Operation> operations) {
+        return translating(() -> Transaction.run(nodes, List.of(), List.copyOf(operations)));
     }
 
     /** The keys with a prefix, in byte order. The stream reads pages as it is consumed, and need not be closed. */

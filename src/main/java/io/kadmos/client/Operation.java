@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
-/** A read or write of one key in a {@linkplain KadmosClient#batch batch}. Immutable. */
+/**
+ * A read or write of one key in a {@linkplain KadmosClient#batch batch} or a {@linkplain KadmosClient#transact
+ * transaction}. Immutable.
+ */
 public final class Operation {
 
     static final String TEXT = "text/plain;charset=utf-8";
@@ -16,11 +19,13 @@ public final class Operation {
     private final String verb;
     private final String key;
     private final Json fields;
+    private final Json conditions;
 
-    private Operation(String verb, String key, Json fields) {
+    private Operation(String verb, String key, Json fields, WriteOption... options) {
         this.verb = verb;
         this.key = KadmosException.translating(() -> Request.requireUnicode(key));
-        this.fields = fields;
+        this.fields = fields.putAll(WriteOption.properties(options));
+        this.conditions = WriteOption.conditions(options);
     }
 
     public static Operation get(String key) {
@@ -36,12 +41,21 @@ public final class Operation {
     }
 
     public static Operation delete(String key, WriteOption... options) {
-        return new Operation("delete", key, WriteOption.fields(options));
+        return new Operation("delete", key, new Json(), options);
     }
 
     private static Operation put(String key, byte[] value, String type, WriteOption[] options) {
-        return new Operation("put", key, new Json().put("contentType", type).putAll(WriteOption.fields(options))
-                .put("value", Base64.getEncoder().encodeToString(value)));
+        return new Operation("put", key, content(value, type), options);
+    }
+
+    /** A put that keeps the expiry, the content type and the encoding of an entry. */
+    static Operation replace(Entry entry, String value) {
+        return new Operation("put", entry.key(), content(utf8(value), entry.contentType()).put("ttl", "keep")
+                .put("contentEncoding", entry.contentEncoding().isEmpty() ? null : entry.contentEncoding()));
+    }
+
+    private static Json content(byte[] value, String type) {
+        return new Json().put("contentType", type).put("value", Base64.getEncoder().encodeToString(value));
     }
 
     private static byte[] utf8(String text) {
@@ -58,7 +72,19 @@ public final class Operation {
 
     /** A new copy of the operation's line in a batch. */
     Json line() {
+        return unconditionalLine().putAll(conditions);
+    }
+
+    /** The operation in a transaction, which has its conditions in a separate list. */
+    Json unconditionalLine() {
         return new Json().put(verb, key).putAll(fields);
+    }
+
+    /** The operation's element in the conditions of a transaction, if it has one. */
+    Optional<Json> condition() {
+        return conditions.has("ifMatch") || conditions.has("ifNoneMatch")
+                ? Optional.of(new Json().put("key", key).putAll(conditions))
+                : Optional.empty();
     }
 
     /** The result of one operation. Its methods throw the operation's failure, so that it cannot be overlooked. */

@@ -53,13 +53,18 @@ final class Update {
                 if (stored != null) {
                     return stored;
                 }
-                Nodes.pause(Duration.ofMillis(
-                        ThreadLocalRandom.current().nextInt(Math.min(conflicts * conflicts, MAX_PAUSE_MILLIS))));
+                pauseAfter(conflicts);
             }
             throw new ClientFailure("the update of " + key + " did not succeed within nine minutes");
         } catch (ClientFailure failure) {
             throw pendingCreation == null ? failure : failure.withUnknownOutcome();
         }
+    }
+
+    /** Pauses for a random time, so that competing updates do not meet again. */
+    static void pauseAfter(int conflicts) {
+        Nodes.pause(Duration.ofMillis(
+                ThreadLocalRandom.current().nextInt(Math.min(conflicts * conflicts, MAX_PAUSE_MILLIS))));
     }
 
     /** Returns the value that was stored, or null if the key has changed. */

@@ -2,6 +2,7 @@ package io.kadmos.client;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Request;
@@ -37,6 +38,18 @@ public final class WriteOption {
     /** The default is {@code text/plain;charset=utf-8} for text, and {@code application/octet-stream} for bytes. */
     public static WriteOption contentType(String type) {
         return new WriteOption("contentType", type);
+    }
+
+    static Json conditions(WriteOption... options) {
+        return fields(Stream.of(options).filter(WriteOption::isCondition).toArray(WriteOption[]::new));
+    }
+
+    static Json properties(WriteOption... options) {
+        return fields(Stream.of(options).filter(option -> !option.isCondition()).toArray(WriteOption[]::new));
+    }
+
+    private boolean isCondition() {
+        return name.equals("ifMatch") || name.equals("ifNoneMatch");
     }
 
     /** The options as the fields of a batch line. A repeated option is rejected, since one would be ignored. */

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.client.KadmosClient;
 import io.kadmos.client.KadmosException;
+import io.kadmos.client.Operation;
 import io.kadmos.client.WriteOption;
 import io.kadmos.process.FaultyProxy.Exchange;
 
@@ -104,7 +105,7 @@ final class ClientsIT {
         }
         save("py", "kadmos.py", ManualPage.examples("Python", "python", 4));
         save("mjs", "kadmos.mjs", ManualPage.examples("JavaScript", "js", 4));
-        buildJava(ManualPage.examples("Java", "java", 6));
+        buildJava(ManualPage.examples("Java", "java", 7));
         for (ProcessNode node : cluster.nodes()) {
             node.awaitReady();
         }
@@ -193,7 +194,8 @@ final class ClientsIT {
             old.put("visits", "7");
             assertThat(old.keys("")).containsExactly("visits");
             assertThat(List.<Runnable>of(() -> old.update("visits", _ -> "8"), () -> old.mirror("").close(),
-                    () -> old.list("").forEach(_ -> {}), () -> old.lock("locks/report", TIMEOUT).close()))
+                    () -> old.list("").forEach(_ -> {}), () -> old.lock("locks/report", TIMEOUT).close(),
+                    () -> old.transact(List.of(Operation.delete("visits")))))
                     .allSatisfy(call -> assertThatExceptionOfType(KadmosException.class).isThrownBy(call::run)
                             .returns("/client/node-too-old", KadmosException::type)
                             .returns(false, KadmosException::isOutcomeUnknown));
@@ -313,10 +315,10 @@ final class ClientsIT {
 
     private static void buildJava(List<String> blocks) throws Exception {
         assertThat(blocks).allMatch(block -> (blocks.getFirst() + block).lines().count() <= MAX_LINES);
-        basics = blocks.get(1) + blocks.get(2) + FAILURES;
+        basics = blocks.get(1) + blocks.get(2) + blocks.get(4) + FAILURES;
         Path sources = Files.createDirectories(directory.resolve("src/main/java"));
-        for (var program : Map.of("Basics", basics, "Counter", blocks.get(3), "Report", blocks.get(4), "Config",
-                blocks.get(5)).entrySet()) {
+        for (var program : Map.of("Basics", basics, "Counter", blocks.get(3), "Report", blocks.get(5), "Config",
+                blocks.get(6)).entrySet()) {
             Files.writeString(sources.resolve(program.getKey() + ".java"), """
                     import io.kadmos.client.*;
                     import java.nio.file.*;

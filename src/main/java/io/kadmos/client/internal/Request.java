@@ -29,6 +29,7 @@ public final class Request {
     private Duration idleLimit = IDLE_LIMIT;
     private Deadline deadline = Deadline.never();
     private boolean isIdempotent;
+    private boolean isReadOnly;
 
     /**
      * A request body.
@@ -115,6 +116,12 @@ public final class Request {
         return this;
     }
 
+    /** Declares that the request changes nothing, although its method is not GET. */
+    Request readOnly() {
+        isReadOnly = true;
+        return this;
+    }
+
     /** Sets the body. */
     public Request body(Body content) {
         body = content;
@@ -149,7 +156,7 @@ public final class Request {
     }
 
     boolean isWrite() {
-        return !method.equals("GET");
+        return !method.equals("GET") && !isReadOnly;
     }
 
     boolean isIdempotent() {

@@ -95,7 +95,7 @@ public final class Response implements Closeable {
         return status / 100 == 2 ? "" : problem().text("detail");
     }
 
-    private Json problem() throws IOException {
+    Json problem() throws IOException {
         if (problem == null) {
             problem = Json.parse(new String(body.readNBytes(MAX_PROBLEM_BYTES), StandardCharsets.UTF_8))
                     .orElseGet(Json::new);
@@ -147,12 +147,19 @@ public final class Response implements Closeable {
 
     /** The JSON object of a successful response. */
     public Json json() throws IOException {
-        return parse(new String(successful().body.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8));
+        return successful().parseBody();
+    }
+
+    Json parseBody() throws IOException {
+        return parse(new String(body.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8));
     }
 
     /** Like {@link #json}, but requires one of these members, because a missing member reads as "nothing wrong". */
     public Json jsonWith(String... members) throws IOException {
-        Json json = json();
+        return requireMember(json(), members);
+    }
+
+    Json requireMember(Json json, String... members) {
         if (Stream.of(members).noneMatch(json::has)) {
             throw foreign("has no member " + String.join(" or ", members));
         }
