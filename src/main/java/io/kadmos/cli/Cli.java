@@ -52,6 +52,7 @@ public final class Cli {
         commands.put("get", GetCommand::new);
         commands.put("put", PutCommand::new);
         commands.put("delete", DeleteCommand::new);
+        commands.put("txn", TransactionCommand::new);
         commands.put("list", ListCommand::new);
         commands.put("watch", WatchCommand::new);
         commands.put("lock", LockCommand::new);

@@ -35,8 +35,7 @@ final class StandardInput implements Closeable {
 
     /** Consumes the input. The body is valid until this object is closed. */
     Request.Body read() throws IOException {
-        // If the process starts without standard input, the first file that the JVM opens takes its place.
-        if (terminal.isInput(Path.of(System.getProperty("java.home"), "lib", "modules"))) {
+        if (isClosed(terminal)) {
             throw Failure.usage("VALUE is required, because standard input is closed");
         }
         if (terminal.in() instanceof FileInputStream file && isLargeFile(file.getChannel())) {
@@ -45,6 +44,11 @@ final class StandardInput implements Closeable {
         InputStream in = new BufferedInputStream(terminal.in());
         byte[] start = in.readNBytes(IN_MEMORY_BYTES);
         return start.length < IN_MEMORY_BYTES ? Request.Body.of(start) : copy(start, in);
+    }
+
+    /** If the process starts without standard input, the first file that the JVM opens takes its place. */
+    static boolean isClosed(Terminal terminal) {
+        return terminal.isInput(Path.of(System.getProperty("java.home"), "lib", "modules"));
     }
 
     private static boolean isLargeFile(FileChannel input) {

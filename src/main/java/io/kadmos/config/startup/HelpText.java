@@ -18,10 +18,10 @@ final class HelpText {
 
             java -jar kadmos.jar [serve] [--name=value ...]   start one node
             java -jar kadmos.jar demo [--help]                start 5 to 64 nodes in one process, for local trials
-            java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete,
-                                                              list, watch, history, revert, usage, backup, restore,
-                                                              can-stop, drain, remove-node, recover, token, login,
-                                                              whoami, completion
+            java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete, txn,
+                                                              list, watch, lock, history, revert, usage, backup,
+                                                              restore, can-stop, drain, remove-node, recover, init,
+                                                              token, login, whoami, completion
             java -jar kadmos.jar --help                       print this help
             java -jar kadmos.jar --version                    print the version
 
