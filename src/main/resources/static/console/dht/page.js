@@ -49,7 +49,8 @@ function takeCluster({ cluster, nodes, demo }) {
 }
 
 function reload() {
-  history.replaceState(null, '', `./${chosen === 'replicas' ? '' : `?topic=${chosen}`}${state.key && `#${escaped(state.key)}`}`);
+  const query = chosen === 'replicas' ? '' : `?topic=${chosen}`;
+  history.replaceState(null, '', `./${query}${['', FIRST_KEY].includes(state.key) ? '' : `#${escaped(state.key)}`}`);
   drawTabs(topics, chosen, choose);
   if (state.cluster) {
     element('panel').ariaBusy = true;
@@ -126,7 +127,7 @@ openPage('DHT', signedIn => {
   chosen = Object.hasOwn(topics, wanted) ? wanted : 'replicas';
   wireKeyBar(showKey);
   showKey(fragment() || FIRST_KEY);
-  addEventListener('hashchange', () => showKey(fragment()));
+  addEventListener('hashchange', () => showKey(fragment() || FIRST_KEY));
   addEventListener('resize', draw);
   feed.start(identity);
 }, () => fragment() && `?key=${escaped(fragment())}`);

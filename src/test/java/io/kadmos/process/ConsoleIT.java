@@ -71,7 +71,7 @@ final class ConsoleIT {
     void explainsAKeyLegiblyWithFiveNodes() {
         page.navigate(console + "..");
         assertThat(page.locator("#health")).hasText("Healthy");
-        assertThat(page).hasURL(console + "#" + KEY);
+        assertThat(page).hasURL(console);
         assertThat(page.locator("#hash")).containsText("a0f7e779f9247566c84036f07f7bdf4a40a869bd");
         assertReplicasAreTheNearest();
         assertEveryTopicIsLegible(5, "5-nodes");
