@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -111,7 +112,7 @@ final class ConsoleIT {
         page.navigate(console + "#" + KEY);
         assertReplicasAreTheNearest();
         Locator stop = page.locator("[data-role=replica] button:text('Stop')").first();
-        String name = stop.getAttribute("aria-label").substring("Stop ".length());
+        String name = Objects.requireNonNull(stop.getAttribute("aria-label")).substring("Stop ".length());
         stop.click();
         assertThat(page.locator("#circle .node.down")).hasCount(1);
         assertThat(page.locator(".move")).containsText("has just replaced " + name);
@@ -266,10 +267,7 @@ final class ConsoleIT {
             page.setViewportSize(width, 900);
             for (String topic : List.of("replicas", "lookup", "buckets", "read")) {
                 page.locator("#tab-" + topic).click();
-                page.locator(
-                        Map.of("replicas", "#ranking", "lookup", "#stage", "buckets", "#buckets", "read", "#rounds")
-                                .get(topic))
-                        .waitFor();
+                page.locator("#panel[aria-busy=false]:has(table, #stage)").waitFor();
                 if (topic.equals("lookup")) {
                     page.locator(".stage").last().click();
                 }
