@@ -295,7 +295,7 @@ public sealed interface Response extends Message {
      * @param corrupt keys in the same range whose rows are corrupt: neither present nor absent (protocol.md T4)
      * @param more whether the responder has more rows after these
      * @param closedTimestamp the responder's closed timestamp, which also binds the new members (protocol.md R22)
-     * @param fingerprint of all the responder's rows in the slot; zero if it sent none (protocol.md T10)
+     * @param fingerprint of all the responder's rows in the slot; zero if it sent none (protocol.md T13)
      */
     record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> corrupt, boolean more,
             ClosedTimestamp closedTimestamp, long fingerprint)

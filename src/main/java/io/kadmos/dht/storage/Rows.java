@@ -306,7 +306,7 @@ public final class Rows {
         return digests.of(slot);
     }
 
-    /** Equal only for replicas with the same rows in a slot, and never zero (protocol.md T10). */
+    /** Equal only for replicas with the same rows in a slot, and never zero (protocol.md T13). */
     public long fingerprint(Slot slot) {
         return digests.fingerprint(slot);
     }

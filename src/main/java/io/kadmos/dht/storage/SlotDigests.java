@@ -15,7 +15,7 @@ import io.kadmos.dht.runtime.Disk.Entry;
 /**
  * For every slot: the sum of the hashes of its rows, the number of its rows and the number of its tombstones. They are
  * written in the same batch as the row. Two replicas with equal rows have equal digests. Different rows have equal
- * digests only by a 64-bit collision. Repair and state transfers rely on that (protocol.md R16, T10).
+ * digests only by a 64-bit collision. Repair and state transfers rely on that (protocol.md R16, T13).
  */
 final class SlotDigests {
 

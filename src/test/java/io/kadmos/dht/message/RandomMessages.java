@@ -134,7 +134,7 @@ public final class RandomMessages {
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
                 new Response.Current(maybe(this::header), maybe(this::body)),
-                new Response.Promised(maybe(this::header), maybe(this::body), random.nextBoolean()),
+                new Response.Promised(maybe(this::header), maybe(this::body), random.nextBoolean(), random.nextBoolean()),
                 new Response.Accepted(),
                 new Response.DifferingSlots(list(500, this::slot)),
                 new Response.Rows(list(Response.Rows.MAX_ROWS, () -> new RowDigest(key(), ballot())),
@@ -277,7 +277,8 @@ public final class RandomMessages {
     private Response.StateTransferPage handover() {
         List<RowDigest> rows = list(20, () -> new RowDigest(key(), ballot()));
         return new Response.StateTransferPage(random.nextBoolean(), rows, list(20, this::key),
-                !rows.isEmpty() && random.nextBoolean(), new ClosedTimestamp(ballot().hlc(), ballot().hlc()));
+                !rows.isEmpty() && random.nextBoolean(), new ClosedTimestamp(ballot().hlc(), ballot().hlc()),
+                random.nextLong());
     }
 
     private ReconfigurationVerdict verdict() {

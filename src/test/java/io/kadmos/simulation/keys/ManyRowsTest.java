@@ -16,6 +16,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Written;
@@ -44,6 +45,21 @@ class ManyRowsTest {
         assertThat(scenario.machine(3).disk().durable().keySet().stream().filter(RowName::isRecord).count())
                 .isEqualTo(IntStream.range(0, 32 * 1_200).filter(
                         i -> scenario.cluster().members(Key.of("key-" + i)).contains(scenario.machine(3))).count());
+    }
+
+    /** Listing such a slot once takes 160 ms. The joining replica has pre-copied it, and nobody writes. */
+    @Test
+    void theMembersThatStayDoNotListALargeSlot() {
+        List<String> keys = Stream.iterate(0, i -> i + 1).map(i -> "key-" + i)
+                .filter(key -> new SlotSpace(5).slotOf(Key.of(key).id()).index() < 2).limit(16_000).toList();
+        write(keys.size(), keys::get, PUT);
+        scenario.pass(Duration.ofSeconds(20));
+        slowDownScans();
+        scenario.cluster().boot(scenario.machine(3));
+        scenario.until(() -> scenario.machine(3).isServing() && scenario.cluster().isSettled());
+        assertThat(keys).anyMatch(key -> scenario.cluster().members(Key.of(key)).contains(scenario.machine(3)));
+        assertThat(scenario.cluster().pauses()).last(InstanceOfAssertFactories.DURATION)
+                .isLessThan(Duration.ofMillis(100));
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.simulation.scenarios.RetryScenarios;
 import io.kadmos.simulation.script.Ending;
 
-/** A drain while clients write (protocol.md R12, T10). */
+/** A drain while clients write (protocol.md R12, T13). */
 class ScaleDownTest {
 
     @ParameterizedTest

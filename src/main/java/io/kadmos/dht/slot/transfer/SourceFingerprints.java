@@ -9,7 +9,7 @@ import io.kadmos.dht.record.Member;
 
 /**
  * The fingerprints that the sources of one state transfer have sent with their pages. A merge of equal rows changes
- * nothing, so a replica that equals enough sources needs no further page (protocol.md T10). This class does no I/O.
+ * nothing, so a replica that equals enough sources needs no further page (protocol.md T13). This class does no I/O.
  */
 final class SourceFingerprints {
 

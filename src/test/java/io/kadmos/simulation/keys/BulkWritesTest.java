@@ -1,0 +1,68 @@
+package io.kadmos.simulation.keys;
+
+import io.kadmos.simulation.script.Scenario;
+import io.kadmos.dht.call.Call;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Written;
+import io.kadmos.simulation.runtime.DiskHealth;
+import io.kadmos.simulation.runtime.RowName;
+import io.kadmos.simulation.script.Scenario;
+
+/** Batches and imports beside a slow or stalled replica (protocol.md R28). */
+class BulkWritesTest {
+
+    private static final int WRITES = 3_000;
+    private static final int CONCURRENCY = 200;
+
+    private final Scenario scenario = new Scenario(1, 3);
+    private int started;
+    private int written;
+
+    @Test
+    void aSlowReplicaReceivesEveryWrite() {
+        scenario.machine(2).disk().health(new DiskHealth(Duration.ofMillis(150), 0, 0));
+        load();
+        scenario.pass(Duration.ofMillis(500));
+        assertThat(scenario.machine(2).disk().durable().keySet().stream().filter(RowName::isRecord)).hasSize(WRITES);
+    }
+
+    @Test
+    void aStalledReplicaDelaysTheWritesOnlyOnce() {
+        scenario.machine(2).disk().hang(true);
+        assertThat(load()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aDeadReplicaDelaysTheWritesOnlyOnce() {
+        scenario.machine(2).crash();
+        assertThat(load()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    /** Returns the simulated time that the writes took. */
+    private Duration load() {
+        long beganNanos = scenario.world().scheduler().nowNanos();
+        IntStream.range(0, CONCURRENCY).forEach(_ -> writeNext());
+        scenario.until(() -> written == WRITES);
+        return Duration.ofNanos(scenario.world().scheduler().nowNanos() - beganNanos);
+    }
+
+    private void writeNext() {
+        if (started < WRITES) {
+            Mutation put = scenario.mutation(new Mutation.Effect.Put(Scenario.body("x"), null));
+            var _ = scenario.machine(0).node().orElseThrow()
+                    .write(Key.of("key-" + started++), put, Call.within(Scenario.TIMEOUT).inBulk())
+                    .thenAccept(outcome -> {
+                        written += outcome instanceof Written ? 1 : 0;
+                        writeNext();
+                    });
+        }
+    }
+}
