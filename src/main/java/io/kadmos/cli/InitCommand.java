@@ -1,20 +1,19 @@
 package io.kadmos.cli;
 
-import java.nio.file.FileAlreadyExistsException;
-import java.time.LocalDate;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
-
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code kadmos init}. It works without a cluster. */
 @Command(description = "Write the settings, secrets and TLS certificates of a new cluster.", footer = {
@@ -34,7 +33,8 @@ final class InitCommand implements Action {
             description = "The DNS name or IPv4 address at which clients and the other nodes reach a node.")
     List<String> names = List.of();
 
-    @Option(names = "--dir", paramLabel = "DIRECTORY", description = "The cluster's directory. Default: kadmos-cluster.")
+    @Option(names = "--dir", paramLabel = "DIRECTORY",
+            description = "The cluster's directory. Default: kadmos-cluster.")
     Path directory = Path.of("kadmos-cluster");
 
     @Option(names = "--add", description = "Write the directories of nodes that join the existing cluster.")
@@ -119,7 +119,8 @@ final class InitCommand implements Action {
         }
         for (String host : hosts) {
             Path file = files.renew(host, LocalDate.now(ZoneOffset.UTC));
-            terminal.print("Wrote " + directory.resolve(host).resolve(file.getFileName()) + ", for /etc/kadmos/tls.pem");
+            terminal.print(
+                    "Wrote " + directory.resolve(host).resolve(file.getFileName()) + ", for /etc/kadmos/tls.pem");
         }
         terminal.print(expiry());
     }

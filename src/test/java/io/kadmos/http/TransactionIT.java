@@ -1,7 +1,8 @@
 package io.kadmos.http;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -32,7 +33,8 @@ final class TransactionIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         Path tokens = Files.writeString(directory.resolve("tokens.yaml"), "tokens:\n"
-                + TokenFile.token("admin", "", "read, write, delete, admin") + TokenFile.token("writer", "team/", "write"));
+                + TokenFile.token("admin", "", "read, write, delete, admin")
+                + TokenFile.token("writer", "team/", "write"));
         Path policies = Files.writeString(directory.resolve("policies.yaml"), """
                 policies:
                   - {prefix: quota/, quota: 1KB}
@@ -40,7 +42,8 @@ final class TransactionIT {
                 """);
         node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
                 "--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
-        await().atMost(Duration.ofMinutes(1)).until(() -> node.get("/cluster/usage", ADMIN).body().contains("\"keys\""));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.get("/cluster/usage", ADMIN).body().contains("\"keys\""));
     }
 
     @AfterAll
@@ -162,7 +165,8 @@ final class TransactionIT {
         })).toList();
 
         assertThat(totals).containsOnly(300);
-        assertThat(IntStream.range(0, 3).mapToObj(i -> node.get("/kv/accounts/" + i, ADMIN).body())).containsOnly("100");
+        assertThat(IntStream.range(0, 3).mapToObj(i -> node.get("/kv/accounts/" + i, ADMIN).body()))
+                .containsOnly("100");
     }
 
     private static boolean transfer(JsonNode read, int from, int to) {

@@ -25,7 +25,10 @@ record AuditRules(List<JsonNode> lines) {
             boolean isRetriedCopy = exchange.request.kind() == Kind.COPY
                     && exchange.request.options().idempotencyKey() != null;
             unexplained.stream().filter(line -> isOfRequest(line, exchange))
- .limit(isRetriedCopy ? 2 : exchange.request.kind() == Kind.TRANSACTION ? exchange.request.lines().size() : 1).toList()
+                    .limit(isRetriedCopy
+                            ? 2
+                            : exchange.request.kind() == Kind.TRANSACTION ? exchange.request.lines().size() : 1)
+                    .toList()
                     .forEach(unexplained::remove);
         }
         require(unexplained.isEmpty(), "only changes are logged as applied", unexplained + " for " + exchanges);
@@ -41,7 +44,7 @@ record AuditRules(List<JsonNode> lines) {
         boolean isUnknown = exchange.hasMetFault && exchange.step.fault() == Fault.UNKNOWN
                 && own.stream().anyMatch(line -> is(line, "unknown"));
         boolean isRetry = exchange.isInterleaved
- && (exchange.request.options().idempotencyKey() != null || exchange.request.kind() == Kind.RELEASE);
+                && (exchange.request.options().idempotencyKey() != null || exchange.request.kind() == Kind.RELEASE);
         require(isUnknown || ((found.size() == 1 || (isRetry && found.size() == 2))
                 && (is(found.getFirst(), "applied") || (is(found.getFirst(), "unknown") && !exchange.hasSucceeded()))),
                 "each change has exactly one audit line", change + " by " + exchange + " has " + lines);
@@ -58,7 +61,8 @@ record AuditRules(List<JsonNode> lines) {
         boolean isWhole = request.kind() == Kind.IMPORT || request.kind().isTransfer()
                 || (request.kind() == Kind.DELETE && request.isDav());
         return isBy(line, exchange) && exchange.hasSucceeded() && (request.options().idempotencyKey() != null
-                || request.kind() == Kind.RELEASE || (isWhole && (request.kind() == Kind.IMPORT || !exchange.changes.isEmpty())
+                || request.kind() == Kind.RELEASE
+                || (isWhole && (request.kind() == Kind.IMPORT || !exchange.changes.isEmpty())
                         && line.path("operation").asString().equals(Wire.method(request.kind()))));
     }
 

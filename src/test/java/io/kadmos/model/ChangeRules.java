@@ -66,7 +66,7 @@ record ChangeRules(Exchange exchange, Change change) {
                 && change.key().equals(Request.asFolder(operation.destination()))
                 && change.before() != null && change.before().isUnfinishedMarker();
         boolean deletes = isSourceMarker(operation) || (change.after() == null && operation.kind() != Kind.UNLOCK
- && operation.kind() != Kind.RELEASE);
+                && operation.kind() != Kind.RELEASE);
         requirePermission(deletes && !isUndone ? "delete" : "write");
         Policy policy = file.of(change.key());
         if (change.after() != null && operation.kind() != Kind.RENEW) { // exception: no policy ends a lease

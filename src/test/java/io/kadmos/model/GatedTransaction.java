@@ -1,6 +1,5 @@
 package io.kadmos.model;
 
-import io.kadmos.dht.register.transaction.Transaction.Step;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,6 +9,7 @@ import java.util.function.Function;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.transaction.Review;
+import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
 
 /**
@@ -36,7 +36,8 @@ final class GatedTransaction {
     }
 
     CompletableFuture<TransactionOutcome> start(Function<Review, CompletableFuture<TransactionOutcome>> real) {
-        call(List.of(), false, () -> outcome = real.apply((draft, done) -> next.complete(new Asked(draft, done))), null);
+        call(List.of(), false, () -> outcome = real.apply((draft, done) -> next.complete(new Asked(draft, done))),
+                null);
         return result;
     }
 

@@ -73,7 +73,7 @@ final class Generator {
         hasMirror = Math.floorMod(seed, 5) < 2;
         if (hasMirror) { // the other seeds keep their meaning, which the mutants rely on
             kinds.addAll(pick(List.of(List.of(Kind.KEEP, Kind.KEEP, Kind.KEEP, Kind.VALUES),
- List.of(Kind.TRANSACTION, Kind.TRANSACTION, Kind.TRANSACTION, Kind.TRANSACTION),
+                    List.of(Kind.TRANSACTION, Kind.TRANSACTION, Kind.TRANSACTION, Kind.TRANSACTION),
                     List.of(Kind.LEASE, Kind.LEASE, Kind.LEASE, Kind.RENEW, Kind.RENEW, Kind.RELEASE, Kind.KEEP))));
         }
     }

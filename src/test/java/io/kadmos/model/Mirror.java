@@ -1,6 +1,7 @@
 package io.kadmos.model;
 
 import static io.kadmos.model.Violation.require;
+
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.kadmos.model;
 
-import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import static io.kadmos.model.Violation.require;
 
 import java.time.Duration;
@@ -23,6 +22,7 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.model.Request.Kind;
 import io.kadmos.model.Step.Fault;
 import io.kadmos.problem.Problem;

@@ -71,7 +71,8 @@ final class StoreGate {
                 : invoke(real, invocation));
     }
 
-    private CompletableFuture<Object> hold(Object real, InvocationOnMock invocation, List<String> written, boolean isDelete) {
+    private CompletableFuture<Object> hold(Object real, InvocationOnMock invocation, List<String> written,
+            boolean isDelete) {
         Call call = new Call(OWNER.get(), written, isDelete,
                 () -> await.apply((CompletableFuture<?>) invoke(real, invocation)), new CompletableFuture<>());
         receiver.accept(call);

@@ -1,9 +1,7 @@
 package io.kadmos.model;
 
 import static io.kadmos.model.Violation.require;
-import io.kadmos.model.Request.Kind;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +10,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
+import io.kadmos.model.Request.Kind;
 
 /** Checks that a transaction is atomic, and that a refusal has a cause. The rules of batch lines check its results. */
 record TransactionRules(Exchange exchange) {

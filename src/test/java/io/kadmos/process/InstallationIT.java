@@ -1,8 +1,8 @@
 package io.kadmos.process;
 
-import org.junit.jupiter.api.condition.OS;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -101,7 +102,8 @@ final class InstallationIT {
                 .succeed();
 
         assertThat(steps).allMatch(step -> step.matches(output), output);
-        assertThat(output).contains("exposed: []", "without a token: 401", "without TLS: 400", "tls.pem: OK", "again: 1",
+        assertThat(output).contains("exposed: []", "without a token: 401", "without TLS: 400", "tls.pem: OK",
+                "again: 1",
                 "through the new node: hello");
     }
 }

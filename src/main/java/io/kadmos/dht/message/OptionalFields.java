@@ -3,8 +3,6 @@ package io.kadmos.dht.message;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -61,7 +61,7 @@ final class RequestCodec {
             case Prepare(var where, var key, var ballot, var bodies) ->
                 out.where(where).key(key).ballot(ballot).choice(Writer.BODIES, bodies);
             case Request.AcceptIf(var where, var key, var basis, var stored) ->
- out.where(where).key(key).ballot(basis).stored(stored);
+                out.where(where).key(key).ballot(basis).stored(stored);
             case Accept(var where, var key, var stored) -> out.where(where).key(key).stored(stored);
             case CompareSlots(var digests) -> out.list(digests, RequestCodec::writeDigest);
             case ListRows(var where, var after) -> out.where(where).optional(after, Writer::key);

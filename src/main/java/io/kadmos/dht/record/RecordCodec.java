@@ -67,7 +67,7 @@ public final class RecordCodec {
     public static int size(RecordHeader header) {
         int expiryBytes = header.expiresAtMillis() == RecordHeader.NEVER ? 0 : Long.BYTES;
         return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(header.history())
- + (header.lock() == null ? 0 : LOCK_BYTES);
+                + (header.lock() == null ? 0 : LOCK_BYTES);
     }
 
     /** Appends a record header. */
@@ -97,7 +97,7 @@ public final class RecordCodec {
         Version version = readVersion(in);
         long expiresAtMillis = (flags & EXPIRES) == 0 ? RecordHeader.NEVER : in.getLong();
         return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readHistory(in),
- (flags & LOCKED) == 0 ? null : new TransactionLock(readVersion(in), in.getLong(), in.get() != 0));
+                (flags & LOCKED) == 0 ? null : new TransactionLock(readVersion(in), in.getLong(), in.get() != 0));
     }
 
     /** The encoded size of a write history. */

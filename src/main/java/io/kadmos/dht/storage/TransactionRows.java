@@ -1,8 +1,5 @@
 package io.kadmos.dht.storage;
 
-import io.kadmos.dht.runtime.Disk.Bounds;
-import io.kadmos.dht.runtime.Disk.Scanned;
-import io.kadmos.dht.runtime.Disk.Edit;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -18,6 +15,9 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TransactionKeys;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.runtime.Disk;
+import io.kadmos.dht.runtime.Disk.Bounds;
+import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
  * The rows of this replica that belong to unfinished transactions: locked keys and transaction records (protocol.md

@@ -51,7 +51,7 @@ public final class RequestAudit implements KeyAudit {
         this.ownKey = routes.keyOf(request.getRequestURI()).orElse(null);
         this.isMove = "MOVE".equals(request.getMethod());
         this.isOfKeys = routes.frontEnd(request.getRequestURI()).isPresent()
- || KeyPath.TRANSACTIONS.equals(request.getRequestURI());
+                || KeyPath.TRANSACTIONS.equals(request.getRequestURI());
     }
 
     /** Attaches the audit to a request that has just arrived, if the log is on. */

@@ -80,8 +80,9 @@ final class BatchOperationParser {
         Optional<String> idempotencyKey = members.text("idempotencyKey").map(WriteOptions::checked);
         Optional<String> ifMatch = members.text("ifMatch");
         Conditions conditions = EntityTags.conditions(ifMatch, members.text("ifNoneMatch"));
-        return new BatchOperation.Write(key, value, new WriteOptions(conditions, idempotencyKey, null).withTtlOfPut(ttl),
- ifMatch);
+        return new BatchOperation.Write(key, value,
+                new WriteOptions(conditions, idempotencyKey, null).withTtlOfPut(ttl),
+                ifMatch);
     }
 
     private Body value(LineMembers members) {

@@ -169,7 +169,8 @@ final class BatchOperationReader {
                 order.options(), turn);
         long line = lines.number();
         BatchResultFormat format = parts.format();
-        return Reply.to(writing, out -> format.write(line, order, () -> format.members(order.isDelete(), writing.await()), out));
+        return Reply.to(writing,
+                out -> format.write(line, order, () -> format.members(order.isDelete(), writing.await()), out));
     }
 
     private Reply refusal(String method, Problem problem) {

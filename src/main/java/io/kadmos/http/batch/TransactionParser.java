@@ -47,7 +47,8 @@ final class TransactionParser {
         TransactionParser read = new TransactionParser(operations);
         try (JsonParser parser = json.createParser(JsonInput.text(body.array()))) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw LineMembers.bad("a transaction must be a JSON object with the lists \"if\", \"then\" and \"else\"");
+                throw LineMembers
+                        .bad("a transaction must be a JSON object with the lists \"if\", \"then\" and \"else\"");
             }
             Set<String> seen = new HashSet<>();
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
@@ -77,7 +78,9 @@ final class TransactionParser {
                     throw LineMembers.bad("each element must be a JSON object");
                 }
                 LineMembers members = LineMembers.readObject(parser);
-                Key key = list.equals("if") ? addComparison(members) : add(members, list.equals("then") ? then : otherwise);
+                Key key = list.equals("if")
+                        ? addComparison(members)
+                        : add(members, list.equals("then") ? then : otherwise);
                 requireWithinLimits(key, position);
                 return key;
             });

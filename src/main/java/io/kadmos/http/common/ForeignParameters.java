@@ -49,7 +49,7 @@ final class ForeignParameters {
             case "previndex" -> when(!is(OFF, name, query), CONDITION);
             case "prevexist" -> "send the header \"If-Match: *\" for true, or \"If-None-Match: *\" for false";
             case "acquire", "release" -> when(stores, "use the methods LOCK and UNLOCK, under /kv/; to release a lease,"
- + " POST ?unlock=LEASE");
+                    + " POST ?unlock=LEASE");
             case "flags" -> when(stores && !is(OFF, name, query), "store flags in the value or in its Content-Type");
             case "recurse", "recursive" -> when(method.equals("DELETE") && !KeyPath.isOfWebDav(request)
                     && !is(OFF, name, query), "delete a folder with DELETE /dav/{folder}/");

@@ -27,7 +27,9 @@ final class ResponseHeaders {
 
     /** A path that could not be read may have been one of a key. */
     private static Map<String, String> ofPath(@Nullable String path) {
-        return path == null || path.startsWith("/kv") || path.equals("/txn") || path.startsWith("/dav") ? OF_KEYS : OF_OTHERS;
+        return path == null || path.startsWith("/kv") || path.equals("/txn") || path.startsWith("/dav")
+                ? OF_KEYS
+                : OF_OTHERS;
     }
 
     /** Sets them; a servlet may set another policy afterwards. */

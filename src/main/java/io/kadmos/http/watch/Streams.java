@@ -75,7 +75,9 @@ public final class Streams {
             Function<@Nullable MirrorPosition, KeyStream> streams, Exchange exchange) throws IOException {
         MirrorPosition start = query.wantsInitial() ? MirrorPosition.start(followed) : null;
         MirrorPosition resumed = start == null ? null : query.since().flatMap(MirrorPosition::parse).orElse(null);
-        long since = resumed != null ? resumed.changes() : query.since().map(ResumeToken::parse).orElse(WatchHandle.NOW);
+        long since = resumed != null
+                ? resumed.changes()
+                : query.since().map(ResumeToken::parse).orElse(WatchHandle.NOW);
         try {
             if (parts.messages().ids().isForeign(since)) {
                 throw new Problem(Kind.TOO_OLD, "the event ID was issued by another cluster; reconnect without it,"

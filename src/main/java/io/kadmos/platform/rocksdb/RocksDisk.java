@@ -1,6 +1,5 @@
 package io.kadmos.platform.rocksdb;
 
-import java.util.concurrent.ThreadPoolExecutor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -93,8 +93,9 @@ public final class RocksDisk implements Disk, AutoCloseable {
         this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, ballast);
         this.writer = DiskWriter.start(files, freeSpace, loop, listener);
         this.queueBytes = settings.queueBytes();
-        this.rowReaders = readers("disk-reader-", Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_ROW_READER,
-                BODY_READERS, MAX_ROW_READERS));
+        this.rowReaders = readers("disk-reader-",
+                Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_ROW_READER,
+                        BODY_READERS, MAX_ROW_READERS));
         this.bodyReaders = readers("disk-body-reader-", BODY_READERS);
         this.batchReader = new BatchReader(store);
         this.maintenance = new DiskMaintenance(store, writer, freeSpace);

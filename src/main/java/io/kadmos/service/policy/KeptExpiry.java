@@ -35,7 +35,8 @@ record KeptExpiry(KeyOperations store) {
             try {
                 return new Mutation.Next.Value(present == null
                         ? value
-                        : new Body(typeAfter(Representation.of(present).storedType(), value.contentType()), value.contentEncoding(), value.value()));
+                        : new Body(typeAfter(Representation.of(present).storedType(), value.contentType()),
+                                value.contentEncoding(), value.value()));
             } catch (Problem problem) {
                 return new Mutation.Next.None(new CheckedUpdate.Violation(problem));
             }
@@ -91,6 +92,8 @@ record KeptExpiry(KeyOperations store) {
             throw new Problem(Kind.UNSUITABLE_VALUE, "the key holds a lock, whose expiry a put cannot keep; renew or"
                     + " release the lock instead");
         }
-        return present.endsWith(Marks.CACHE) ? CacheWrites.marked(requested, !Marks.hasCacheExpiry(present)) : requested;
+        return present.endsWith(Marks.CACHE)
+                ? CacheWrites.marked(requested, !Marks.hasCacheExpiry(present))
+                : requested;
     }
 }

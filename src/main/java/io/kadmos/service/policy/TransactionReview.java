@@ -103,7 +103,8 @@ public final class TransactionReview implements AutoCloseable {
         }
         boolean hasOwnTtl = put.timeToLive() != null;
         return new Step.Put(put.key(),
-                policy.isCache() ? Representation.retyped(put.body(), type -> CacheWrites.marked(type, hasOwnTtl))
+                policy.isCache()
+                        ? Representation.retyped(put.body(), type -> CacheWrites.marked(type, hasOwnTtl))
                         : put.body(),
                 hasOwnTtl ? put.timeToLive() : policy.defaultTtl(), false);
     }

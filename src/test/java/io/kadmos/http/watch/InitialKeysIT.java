@@ -1,7 +1,7 @@
 package io.kadmos.http.watch;
 
-import io.kadmos.http.watch.EventReader.Message;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.http.RunningGateway;
+import io.kadmos.http.watch.EventReader.Message;
 
 /** Tests streams that begin with the current keys, on a real node. */
 final class InitialKeysIT {

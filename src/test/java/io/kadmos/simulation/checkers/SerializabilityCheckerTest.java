@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.simulation.checkers.SerializabilityChecker.Access;

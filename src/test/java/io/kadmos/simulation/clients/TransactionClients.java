@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
-import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
@@ -126,11 +125,12 @@ public final class TransactionClients {
         if (history.isEmpty()) {
             return;
         }
-        accounts.forEach(key -> drawMachine().ifPresent(through -> read(through, key, Duration.ofSeconds(30), isRead -> {
-            if (!isRead) {
-                unreadable.accept(key);
-            }
-        })));
+        accounts.forEach(
+                key -> drawMachine().ifPresent(through -> read(through, key, Duration.ofSeconds(30), isRead -> {
+                    if (!isRead) {
+                        unreadable.accept(key);
+                    }
+                })));
     }
 
     private void read(Machine through, Key key, Duration timeout, Consumer<Boolean> done) {
@@ -157,14 +157,16 @@ public final class TransactionClients {
     }
 
     private void transact(Machine through, TransactionHistory.Pending pending, int retry, Runnable done) {
-        call(through, node -> node.transact(pending.transaction(), Review.NONE, Call.within(drawTimeout())), outcome -> {
-            boolean isOpen = pending.end(outcome);
-            if (isOpen && pending.transaction().retry() != null && retry < MAX_RETRIES) {
-                think(() -> drawMachine().ifPresentOrElse(other -> transact(other, pending, retry + 1, done), done));
-            } else {
-                done.run();
-            }
-        });
+        call(through, node -> node.transact(pending.transaction(), Review.NONE, Call.within(drawTimeout())),
+                outcome -> {
+                    boolean isOpen = pending.end(outcome);
+                    if (isOpen && pending.transaction().retry() != null && retry < MAX_RETRIES) {
+                        think(() -> drawMachine().ifPresentOrElse(other -> transact(other, pending, retry + 1, done),
+                                done));
+                    } else {
+                        done.run();
+                    }
+                });
     }
 
     /** Reports the first of the outcome and, as null, a broken connection. */

@@ -28,7 +28,6 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.checkers.Attempt;
-import io.kadmos.simulation.checkers.Attempt;
 import io.kadmos.simulation.checkers.Attempt.Action;
 import io.kadmos.simulation.checkers.Attempt.Outcome;
 import io.kadmos.simulation.checkers.History.Ongoing;

@@ -1,7 +1,5 @@
 package io.kadmos.simulation.keys;
 
-import io.kadmos.simulation.script.Scenario;
-import io.kadmos.dht.call.Call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

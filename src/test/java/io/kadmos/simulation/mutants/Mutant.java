@@ -309,7 +309,8 @@ enum Mutant {
             "register.coordinator.round.PreferredMembers#ask"),
     /** An early ACCEPT goes to both other members. */
     SENT_TO_BOTH(Shape.INTERRUPTED, "register.coordinator.round.SentToBothMutant",
-            "register.coordinator.round.PreferredMembers#ask", "register.coordinator.round.PreferredMembers#fastestFirst"),
+            "register.coordinator.round.PreferredMembers#ask",
+            "register.coordinator.round.PreferredMembers#fastestFirst"),
     /** A declined early ACCEPT counts as never sent. */
     DECLINE_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.DeclineWithdrawsMutant",
             "register.coordinator.write.Proposal#onEarlyResponse"),

@@ -46,7 +46,8 @@ public enum Shape {
     /** Crashes, pauses and partitions. */
     INTERRUPTED(run(SimulationOptions::interrupted)),
     /** Crashes, pauses and partitions, while clients run many transactions. */
-    TRANSACTIONS(seed -> ending(new Simulation(SimulationOptions.interrupted(seed)).withTransactions().run().findings())),
+    TRANSACTIONS(
+            seed -> ending(new Simulation(SimulationOptions.interrupted(seed)).withTransactions().run().findings())),
     /** The far member of an early ACCEPT has a full disk. */
     EARLY_ON_A_FULL_DISK(RetryScenarios::earlyOnAFullDisk),
     /** The basis of an early ACCEPT is a leftover of an older epoch. */
@@ -54,7 +55,8 @@ public enum Shape {
     /** A lock outlasts the tombstones of its epoch. */
     LOCK_IN_A_NEW_EPOCH(rare("a lock is dropped", LockInANewEpoch::isDropped)),
     /** A lock reaches a replica that has not turned transactions on yet. */
-    LOCK_BEFORE_THE_GATE(rare("an older version would open a directory with a lock", StorageCases::storesLockInOldFormat)),
+    LOCK_BEFORE_THE_GATE(
+            rare("an older version would open a directory with a lock", StorageCases::storesLockInOldFormat)),
     /** A crash interrupts the recount of a digest. */
     RECOUNT_INTERRUPTED(rare("different rows have one fingerprint", StorageCases::equalsAfterInterruptedRecount)),
     /** A member comes back with an empty disk. */

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.coordinator.round.Deadline;
-import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 
 /**

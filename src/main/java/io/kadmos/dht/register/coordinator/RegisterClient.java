@@ -259,9 +259,9 @@ public final class RegisterClient {
     }
 
     /**
- * Runs an identity round: a quorum accepts the record of the key again, so that all members come to hold it.
- * The result ignores any lock.
- */
+    * Runs an identity round: a quorum accepts the record of the key again, so that all members come to hold it.
+    * The result ignores any lock.
+    */
     public void repair(Key key, Call call, Consumer<ReadOutcome> done) {
         identityRound(gateway, key, Deadline.of(call, gateway.loop()), done);
     }

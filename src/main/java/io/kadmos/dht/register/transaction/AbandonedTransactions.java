@@ -1,13 +1,12 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.storage.TransactionRows.Unfinished;
-import io.kadmos.dht.event.NodeEvent.AbortCause;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.event.NodeEvent.AbortCause;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.quorum.Votes;
@@ -17,6 +16,7 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.PreferredMembers;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.storage.TransactionRows.Unfinished;
 
 /**
  * Finishes the transactions whose locks or records stay on this replica for seconds, so that a gateway that has stopped

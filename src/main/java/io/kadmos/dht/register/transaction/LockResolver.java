@@ -1,7 +1,5 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.event.NodeEvent.AbortCause;
-import io.kadmos.dht.register.transaction.TransactionRecords.State;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -13,6 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.event.NodeEvent.AbortCause;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.TransactionLock;
@@ -26,6 +25,7 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.register.coordinator.write.ProposalRun;
 import io.kadmos.dht.register.coordinator.write.UnlockRound;
+import io.kadmos.dht.register.transaction.TransactionRecords.State;
 
 /**
  * Removes the locks of transactions, for whoever meets one (protocol.md X3, X4). It never removes a lock whose record

@@ -1,14 +1,5 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
-import io.kadmos.dht.register.transaction.Transaction.Comparison;
-import io.kadmos.dht.register.transaction.Transaction.Step;
-import io.kadmos.dht.register.transaction.TransactionOutcome.TooLarge;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
-import io.kadmos.dht.register.transaction.TransactionOutcome.FailedComparison;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
-import io.kadmos.dht.register.RangePage.Found;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,8 +23,17 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.CommittedWrite;
 import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
+import io.kadmos.dht.register.transaction.Transaction.Comparison;
+import io.kadmos.dht.register.transaction.Transaction.Step;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.transaction.TransactionOutcome.FailedComparison;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
+import io.kadmos.dht.register.transaction.TransactionOutcome.TooLarge;
 
 /**
  * The state of the keys that one attempt of a transaction has locked, and what the transaction makes of it. It keeps
@@ -74,7 +74,8 @@ final class LockedKeys {
     static SequencedMap<Key, Intent> intents(Transaction transaction) {
         SequencedMap<Key, Intent> intents = new LinkedHashMap<>();
         transaction.keys().forEach(key -> intents.put(key, Intent.READ));
-        transaction.steps().filter(Step.Delete.class::isInstance).forEach(step -> intents.put(step.key(), Intent.DELETE));
+        transaction.steps().filter(Step.Delete.class::isInstance)
+                .forEach(step -> intents.put(step.key(), Intent.DELETE));
         transaction.steps().filter(Step.Put.class::isInstance).forEach(step -> intents.put(step.key(), Intent.PUT));
         if (transaction.retry() != null) {
             intents.put(TransactionKeys.ofResult(transaction.retry()), Intent.PUT);

@@ -1,11 +1,11 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.register.RangePage.Found;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Refused;
 
 /**

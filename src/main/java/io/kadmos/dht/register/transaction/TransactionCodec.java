@@ -100,7 +100,8 @@ final class TransactionCodec {
         switch (result) {
             case Result.Got(_, var value) -> {
                 out.put((byte) (value.isEmpty() ? 0 : 1));
-                value.ifPresent(found -> RecordCodec.write(found.body(), write(found.version(), found.expiresAt(), out)));
+                value.ifPresent(
+                        found -> RecordCodec.write(found.body(), write(found.version(), found.expiresAt(), out)));
             }
             case Result.Stored(_, var applied) -> write(applied, out.put((byte) 2));
             case Result.Deleted(_, var applied) -> write(applied, out.put((byte) 3));

@@ -1,6 +1,5 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.register.Mutation.Effect;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
@@ -14,6 +13,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.CommittedWrite;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;

@@ -1,15 +1,5 @@
 package io.kadmos.dht.register.transaction;
 
-import io.kadmos.dht.runtime.EventLoop.Timer;
-import io.kadmos.dht.register.NotApplied.Reason;
-import io.kadmos.dht.register.transaction.TransactionRecords.State;
-import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
-import io.kadmos.dht.register.coordinator.write.Operation.Result;
-import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Unknown;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Rejected;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
-import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +12,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.coordinator.RegisterClient;
@@ -29,6 +20,15 @@ import io.kadmos.dht.register.coordinator.round.Backoff;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.register.coordinator.write.LockRound;
+import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
+import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Rejected;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Unknown;
+import io.kadmos.dht.register.transaction.TransactionRecords.State;
+import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
  * Runs one transaction by two-phase locking, and reports its outcome once, by the deadline (protocol.md §13). An

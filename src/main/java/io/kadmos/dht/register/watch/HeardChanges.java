@@ -174,7 +174,7 @@ final class HeardChanges {
             latest.pollFirstEntry();
         }
         if (!summary.header().version().isOfPlaceholder()
- && (before == null || !isSameValue(before.header(), summary.header()))) {
+                && (before == null || !isSameValue(before.header(), summary.header()))) {
             chosen.accept(key, summary);
         }
     }

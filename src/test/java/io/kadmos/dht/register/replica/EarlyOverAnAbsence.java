@@ -13,6 +13,7 @@ public final class EarlyOverAnAbsence {
     /** Whether the far member accepts the record, which its own promise makes the gateway withdraw. */
     public static Optional<Boolean> isAccepted(long seed) {
         Ballot ballot = new Ballot(2, seed + 1, 1);
-        return Optional.of(Acceptor.admitsEarly(StorageCases.absentRowThatPromised(ballot), new Ballot(1, seed, 1), ballot));
+        return Optional
+                .of(Acceptor.admitsEarly(StorageCases.absentRowThatPromised(ballot), new Ballot(1, seed, 1), ballot));
     }
 }

@@ -1,10 +1,10 @@
 package io.kadmos.dht.register.coordinator.write;
 
-import io.kadmos.dht.message.Request.AcceptIf;
-import io.kadmos.dht.message.Request.Accept;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.AcceptIf;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.coordinator.round.Deadline;

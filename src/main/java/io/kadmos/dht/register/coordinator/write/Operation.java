@@ -17,7 +17,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * promises of a quorum (protocol.md R7). Event loop only.
  */
 public sealed interface Operation permits IdentityRound, SettlingRound, DiscardCorruptRows, Write, LockRound,
- UnlockRound {
+        UnlockRound {
 
     /** Decides what a round proposes at its ballot. */
     Decision decide(Promises promises, Ballot ballot, TrustedTime now);

@@ -144,7 +144,9 @@ public final class ProposalRun {
     private void end(Ending ending) {
         if (earlyEnd != null) {
             gateway.events().accept(new NodeEvent.EarlyAcceptEnded(
-                    earlyEnd == EarlyEnd.UNKNOWN && !(ending instanceof Ending.Uncertain) ? EarlyEnd.FALLBACK : earlyEnd));
+                    earlyEnd == EarlyEnd.UNKNOWN && !(ending instanceof Ending.Uncertain)
+                            ? EarlyEnd.FALLBACK
+                            : earlyEnd));
         }
         permit.end(done, ending);
     }
