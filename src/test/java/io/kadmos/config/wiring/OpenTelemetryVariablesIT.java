@@ -154,7 +154,7 @@ final class OpenTelemetryVariablesIT {
     }
 
     private static boolean isTraced(ApplicationContext context) {
-        RequestSpan span = context.getBean(Tracing.class).begin("GET", null);
+        RequestSpan span = context.getBean(Tracing.class).begin("GET", "/kv/{key}", null);
         boolean isTraced = span.trace() != null;
         span.responded(200);
         return isTraced;
