@@ -13,13 +13,17 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.SlotSpace;
 
 /** Fills a cluster, and repeats the requests that it rejects. */
-record BulkWriter(List<Integer> ports) {
+record BulkWriter(List<Integer> ports, int clients) {
 
     private static final int CLIENTS = 6;
     private static final int LINES = 500;
     private static final int ATTEMPTS = 20;
     private static final int VALUE_BYTES = 100;
     private static final int FIRST_ERROR = 300;
+
+    BulkWriter(List<Integer> ports) {
+        this(ports, CLIENTS);
+    }
 
     /** Writes small values. */
     void put(int count, IntFunction<String> keys) throws InterruptedException {
@@ -58,7 +62,7 @@ record BulkWriter(List<Integer> ports) {
 
     private void send(int count, IntFunction<Store.Request> requests) throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
-        int repeated = Load.sideBySide(CLIENTS, each -> () -> {
+        int repeated = Load.sideBySide(clients, each -> () -> {
             int repeats = 0;
             try (Client client = new Client(ports.get(each % ports.size()))) {
                 for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {

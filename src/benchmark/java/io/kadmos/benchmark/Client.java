@@ -74,9 +74,10 @@ final class Client implements Connection {
 
     /** Sends a request with additional headers, each terminated by CRLF, and reads the response. */
     Answer ask(String method, String path, String headers, byte[] body) throws IOException {
+        String type = path.equals("/txn") ? "application/json" : "application/x-ndjson";
         String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers
                 + (method.equals("GET") ? "" : "Content-Length: " + body.length + "\r\n")
-                + (method.equals("POST") && body.length > 0 ? "Content-Type: application/x-ndjson\r\n" : "") + "\r\n";
+                + (method.equals("POST") && body.length > 0 ? "Content-Type: " + type + "\r\n" : "") + "\r\n";
         int copied = Math.min(body.length, FIRST_BUFFER_BYTES);
         byte[] request = Arrays.copyOf(head.getBytes(StandardCharsets.US_ASCII), head.length() + copied);
         System.arraycopy(body, 0, request, head.length(), copied);

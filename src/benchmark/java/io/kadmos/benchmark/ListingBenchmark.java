@@ -36,7 +36,7 @@ final class ListingBenchmark {
     }
 
     /** Follows {@code next} to the end of a prefix, and checks the number of entries. */
-    private static long millis(Client client, String query, int expected) throws IOException {
+    static long millis(Client client, String query, int expected) throws IOException {
         long startNanos = System.nanoTime();
         int entries = 0;
         String after = "";

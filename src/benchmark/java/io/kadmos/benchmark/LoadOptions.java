@@ -58,8 +58,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
         }
         List<Store> stores = named(Store.class, given.get("store"));
         List<Work> works = named(Work.class, given.get("work"));
-        if (!stores.stream().allMatch(Store::isKadmos) && !works.stream().allMatch(Work::isCommon)) {
-            throw new IllegalArgumentException("other stores are asked to get and put only, not " + works);
+        if (!stores.stream().allMatch(store -> works.stream().allMatch(work -> work.runsOn(store)))) {
+            throw new IllegalArgumentException("each of " + stores + " must support all of " + works);
         }
         if (works.contains(Work.BATCH) && number(given, "value-bytes") > Session.MOST_BYTES_IN_A_LINE) {
             throw new IllegalArgumentException("batches have values of up to " + Session.MOST_BYTES_IN_A_LINE);

@@ -78,16 +78,30 @@ final class Network implements AutoCloseable {
      * datagrams, so that the relay takes little CPU time from the nodes.
      */
     void delay(Duration roundTrip) throws IOException {
-        InetAddress host = InetAddress.getLoopbackAddress();
         for (int peer : ports.subList(1, ports.size())) {
-            DatagramChannel relay = DatagramChannel.open().bind(new InetSocketAddress(host, 0));
-            relays.add(relay);
-            Thread.ofPlatform().start(() -> forward(relay, new InetSocketAddress(host, ports.getFirst()), roundTrip));
-            int port = relay.socket().getLocalPort();
-            run("nft add rule ip benchmark in udp sport %d udp sport set %d accept".formatted(port, peer));
-            run("nft add rule ip benchmark in udp sport %d udp dport %d udp dport set %d".formatted(peer,
-                    ports.getFirst(), port));
+            delay(peer, ports.getFirst(), roundTrip);
         }
+    }
+
+    /** Lengthens the round trips between all nodes, by half of the time in each direction. */
+    void delayAll(Duration roundTrip) throws IOException {
+        for (int from : ports) {
+            for (int to : ports) {
+                if (from != to) {
+                    delay(from, to, roundTrip.dividedBy(2));
+                }
+            }
+        }
+    }
+
+    private void delay(int from, int to, Duration delay) throws IOException {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        DatagramChannel relay = DatagramChannel.open().bind(new InetSocketAddress(host, 0));
+        relays.add(relay);
+        Thread.ofPlatform().start(() -> forward(relay, new InetSocketAddress(host, to), delay));
+        int port = relay.socket().getLocalPort();
+        run("nft add rule ip benchmark in udp sport %d udp sport set %d accept".formatted(port, from));
+        run("nft add rule ip benchmark in udp sport %d udp dport %d udp dport set %d".formatted(from, to, port));
     }
 
     private void forward(DatagramChannel relay, InetSocketAddress to, Duration delay) {

@@ -24,11 +24,20 @@ final class Nodes implements AutoCloseable {
     private static final Path LOGS = Path.of("target", "benchmark-logs");
 
     private final Store store;
+    private final Launcher launcher;
     private final Path logs;
     private volatile Store.Places places;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
 
-    private Nodes(Store store, Store.Places places, Path logs) {
+    /** Creates the command line that starts a node. */
+    @FunctionalInterface
+    interface Launcher {
+
+        List<String> command(Store.Places places, int node, List<String> java);
+    }
+
+    private Nodes(Store store, Launcher launcher, Store.Places places, Path logs) {
+        this.launcher = launcher;
         this.logs = logs;
         this.store = store;
         this.places = places;
@@ -42,14 +51,20 @@ final class Nodes implements AutoCloseable {
     /** Like the other {@code start}, with the data directories {@code node-0} and so on in a given directory. */
     static Nodes start(Store store, int count, List<String> java, Path directory)
             throws IOException, InterruptedException {
+        return start(store, store::command, count, java, directory);
+    }
+
+    /** Like the other {@code start}, with command lines that differ from those of the store. */
+    static Nodes start(Store store, Launcher launcher, int count, List<String> java, Path directory)
+            throws IOException, InterruptedException {
         List<Integer> ports = freePorts(count * 3);
         Path logs = Files.createDirectories(LOGS.resolve(directory.getFileName()));
         System.out.println("logs in " + logs);
-        Nodes started = new Nodes(store, new Store.Places(directory, ports.subList(0, count),
+        Nodes started = new Nodes(store, launcher, new Store.Places(directory, ports.subList(0, count),
                 ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)), logs);
         try {
             for (int i = 0; i < count; i++) {
-                started.launch(store.command(started.places, i, java));
+                started.launch(launcher.command(started.places, i, java));
             }
             started.awaitReady();
         } catch (IOException | InterruptedException e) {
@@ -64,9 +79,9 @@ final class Nodes implements AutoCloseable {
         List<Integer> ports = freePorts(3);
         places = new Store.Places(places.directory(), append(places.clients(), ports.get(0)),
                 append(places.peers(), ports.get(1)), append(places.management(), ports.get(2)));
-        launch(store.command(places, processes.size(), java).stream()
+        launch(launcher.command(places, processes.size(), java).stream()
                 .filter(argument -> !argument.startsWith("--kadmos.cluster.initial-members=")).toList());
-        awaitReady();
+        awaitReady(processes.getLast(), store.health(places, processes.size() - 1));
     }
 
     private static List<Integer> append(List<Integer> ports, int port) {
@@ -102,10 +117,28 @@ final class Nodes implements AutoCloseable {
         processes.getLast().destroyForcibly();
     }
 
+    /** Stops the last node with SIGSTOP. Its sockets stay open, but it responds to nothing. */
+    void suspendLast() throws IOException, InterruptedException {
+        String pid = Long.toString(processes.getLast().pid());
+        if (new ProcessBuilder("sh", "-c", "kill -STOP " + pid).inheritIO().start().waitFor() != 0) {
+            throw new IOException("the process " + pid + " could not be stopped");
+        }
+    }
+
     /** Starts the last node again after it was killed, and returns when it is ready. */
     void restartLast(List<String> java) throws IOException, InterruptedException {
         processes.removeLast().waitFor();
-        launch(store.command(places, processes.size(), java));
+        launch(launcher.command(places, processes.size(), java));
+        awaitReady();
+    }
+
+    /** Kills all nodes, starts them again with other command lines, and returns when they are ready. */
+    void restartAll(Launcher other, List<String> java) throws IOException, InterruptedException {
+        killAll();
+        processes.clear();
+        for (int i = 0; i < places.peers().size(); i++) {
+            launch(other.command(places, i, java));
+        }
         awaitReady();
     }
 

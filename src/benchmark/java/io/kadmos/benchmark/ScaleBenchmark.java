@@ -169,7 +169,7 @@ public final class ScaleBenchmark {
         });
     }
 
-    private static void print(Load.Outcome clients) {
+    static void print(Load.Outcome clients) {
         System.out.printf("  %d requests, %d refused, %d cut off, %d wrong; p50 %.0f ms, p99 %.0f ms%n",
                 clients.latencies().getTotalCount(), clients.refusals().getTotalCount(), clients.cutOff(),
                 clients.wrong(), clients.latencies().getValueAtPercentile(MEDIAN) / THOUSAND,

@@ -29,6 +29,7 @@ final class Session implements AutoCloseable {
     private final Connection connection;
     private final Connection stream;
     private final String ownKey;
+    private final Transactions transactions;
     /** The path of the key that this client created last. */
     private String created = "/kv/none";
     /** The last ETag of the hot key that this client saw. */
@@ -50,6 +51,7 @@ final class Session implements AutoCloseable {
         this.connection = store.connect(ports.get(client % ports.size()));
         this.stream = work == Work.FOLLOW ? new Client(ports.get((client + 1) % ports.size())) : connection;
         this.ownKey = "/kv/own-" + client;
+        this.transactions = new Transactions(work, client, options);
         if (work == Work.FOLLOW) {
             ((Client) stream).follow(ownKey);
         }
@@ -62,6 +64,7 @@ final class Session implements AutoCloseable {
             case BATCH, BATCH_GET -> new Done(isBatchRight(random), dueNanos);
             case ADD -> new Done(isSumRight(), dueNanos);
             case HOT -> new Done(isSwapped(), dueNanos);
+            case TXN, TXN_KEYED, TXN_HOT -> new Done(transactions.commit((Client) connection, random), dueNanos);
             case CHURN -> new Done(isChurnRight(random), dueNanos);
             case LIST -> new Done(isPageRight(random), dueNanos);
             case FOLLOW -> follow();

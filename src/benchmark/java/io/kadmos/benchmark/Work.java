@@ -20,6 +20,12 @@ enum Work {
     ADD(100, ""),
     /** All clients compare-and-set one key. All attempts for one write count as one request. */
     HOT(100, ""),
+    /** Each client compares and writes its own two keys in a transaction. */
+    TXN(100, ""),
+    /** The same with an {@code Idempotency-Key}. etcd has no such header, and runs the plain transaction. */
+    TXN_KEYED(100, ""),
+    /** All clients compare and write two of eight keys. All attempts for one transaction count as one request. */
+    TXN_HOT(100, ""),
     /** Key churn: of ten requests, eight read, one creates a key that later expires or is deleted, and one deletes. */
     CHURN(0, ""),
     /** A page of up to 1,000 keys, starting at a random key. */
@@ -37,9 +43,13 @@ enum Work {
         this.query = query;
     }
 
-    /** Whether stores other than Kadmos support this workload. */
-    boolean isCommon() {
-        return this == GET || this == PUT || this == MIX;
+    /** Whether the benchmark can run this workload on a store. */
+    boolean runsOn(Store store) {
+        return switch (this) {
+            case GET, PUT, MIX -> true;
+            case TXN, TXN_KEYED, TXN_HOT -> store != Store.ETCD_GRPC;
+            default -> store.isKadmos();
+        };
     }
 
     /** Decides randomly whether the next request is a write. */

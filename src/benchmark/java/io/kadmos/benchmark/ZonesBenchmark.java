@@ -1,0 +1,162 @@
+package io.kadmos.benchmark;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Measures the latency of uncontended requests through each of three nodes that are 20 ms apart. One client sends one
+ * request at a time. Run it through {@code src/benchmark/ordinary-network}.
+ */
+public final class ZonesBenchmark {
+
+    private static final int NODES = 3;
+    private static final Duration ROUND_TRIP = Duration.ofMillis(20);
+    /** The nodes need some requests to measure the new round trip. */
+    private static final int UNMEASURED_ROUNDS = 10;
+    private static final int FIRST_ERROR = 300;
+    private static final double NANOS_PER_MILLI = 1e6;
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** The life of one key, in this order. */
+    private enum Step {
+        CREATE, GET, OVERWRITE, COMPARE_AND_SET, DELETE
+    }
+
+    private ZonesBenchmark() {}
+
+    /** Takes {@code store}, {@code warm-up}, {@code value-bytes} and {@code rounds} of {@link LoadOptions}. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        for (LoadOptions options : LoadOptions.parse(arguments)) {
+            if (options.store().isKadmos()) {
+                measureKadmos(options);
+            } else {
+                measureEtcd(options);
+            }
+        }
+    }
+
+    private static void measureKadmos(LoadOptions options) throws IOException, InterruptedException {
+        try (Nodes nodes = Nodes.start(options.store(), NODES, options.java());
+                Network network = new Network(nodes.peerPorts())) {
+            long warmNanos = System.nanoTime() + Duration.ofSeconds(options.warmUpSeconds()).toNanos();
+            Load.sideBySide(NODES, node -> () -> {
+                while (System.nanoTime() < warmNanos) {
+                    medians(options, nodes.ports().get(node), UNMEASURED_ROUNDS);
+                }
+                return node;
+            });
+            network.delayAll(ROUND_TRIP);
+            for (int node = 0; node < NODES; node++) {
+                print(options, "node " + node, nodes.ports().get(node));
+            }
+        }
+    }
+
+    private static void measureEtcd(LoadOptions options) throws IOException, InterruptedException {
+        try (TcpDelay delay = new TcpDelay(ROUND_TRIP);
+                Nodes nodes = Nodes.start(Store.ETCD, (places, node, _) -> behind(delay, places, node), NODES,
+                        List.of(), Files.createTempDirectory("kadmos-benchmark"))) {
+            for (int port : nodes.ports()) {
+                try (Client client = new Client(port)) {
+                    JsonNode status = post(client, "/v3/maintenance/status", "{}");
+                    boolean isLeader = status.required("leader").equals(status.at("/header/member_id"));
+                    print(options, isLeader ? "leader" : "follower", port);
+                }
+            }
+        }
+    }
+
+    /** The command line of an etcd member that listens at its own port, and advertises that of its relay. */
+    private static List<String> behind(TcpDelay delay, Store.Places places, int node) {
+        List<String> command = new ArrayList<>(Store.ETCD.command(new Store.Places(places.directory(), places.clients(),
+                places.peers().stream().map(delay::portFor).toList(), places.management()), node, List.of()));
+        command.set(command.indexOf("--listen-peer-urls") + 1, "http://127.0.0.1:" + places.peers().get(node));
+        return command;
+    }
+
+    private static void print(LoadOptions options, String node, int port) throws IOException {
+        medians(options, port, UNMEASURED_ROUNDS);
+        Map<Step, Double> medians = medians(options, port, options.rounds());
+        System.out.println(options.store() + ", " + node + ", median in ms (times a GET): " + medians.entrySet()
+                .stream().map(step -> "%s %.1f (%.2f)".formatted(step.getKey(), step.getValue(),
+                        step.getValue() / medians.get(Step.GET)))
+                .collect(Collectors.joining(", ")));
+    }
+
+    private static Map<Step, Double> medians(LoadOptions options, int port, int rounds) throws IOException {
+        long[][] nanos = new long[Step.values().length][rounds];
+        try (Client client = new Client(port)) {
+            for (int round = 0; round < rounds; round++) {
+                String key = "key-" + port + "-" + System.nanoTime();
+                byte[] value = Session.value(round, options);
+                String version = "";
+                for (Step step : Step.values()) {
+                    long startNanos = System.nanoTime();
+                    version = options.store().isKadmos()
+                            ? askKadmos(client, step, key, value, version)
+                            : askEtcd(client, step, key, value, version);
+                    nanos[step.ordinal()][round] = System.nanoTime() - startNanos;
+                }
+            }
+        }
+        Map<Step, Double> medians = new EnumMap<>(Step.class);
+        for (Step step : Step.values()) {
+            Arrays.sort(nanos[step.ordinal()]);
+            medians.put(step, nanos[step.ordinal()][rounds / 2] / NANOS_PER_MILLI);
+        }
+        return medians;
+    }
+
+    /** Returns the key's new version. */
+    private static String askKadmos(Client client, Step step, String key, byte[] value, String version)
+            throws IOException {
+        String path = "/kv/" + key;
+        return successful(switch (step) {
+            case CREATE, OVERWRITE -> client.ask("PUT", path, value);
+            case GET -> client.ask("GET", path, new byte[0]);
+            case COMPARE_AND_SET -> client.ask("PUT", path, "If-Match: " + version + "\r\n", value);
+            case DELETE -> client.ask("DELETE", path, new byte[0]);
+        }).entityTag();
+    }
+
+    /** Returns the store's revision, which is the key's version because there is only one client. */
+    private static String askEtcd(Client client, Step step, String key, byte[] value, String version)
+            throws IOException {
+        String named = "\"key\":\"" + Transactions.base64(key) + "\"";
+        String put = "{%s,\"value\":\"%s\"}".formatted(named,
+                Transactions.base64(new String(value, StandardCharsets.US_ASCII)));
+        JsonNode response = switch (step) {
+            case CREATE, OVERWRITE -> post(client, "/v3/kv/put", put);
+            case GET -> post(client, "/v3/kv/range", "{" + named + "}");
+            case COMPARE_AND_SET -> post(client, "/v3/kv/txn", """
+                    {"compare":[{%s,"target":"MOD","mod_revision":%s}],"success":[{"request_put":%s}]}"""
+                    .formatted(named, version, put));
+            case DELETE -> post(client, "/v3/kv/deleterange", "{" + named + "}");
+        };
+        if (step == Step.COMPARE_AND_SET && !response.path("succeeded").asBoolean(false)) {
+            throw new IOException("a comparison has failed: " + response);
+        }
+        return response.at("/header/revision").toString();
+    }
+
+    private static JsonNode post(Client client, String path, String json) throws IOException {
+        return JSON.readTree(successful(client.ask("POST", path, json.getBytes(StandardCharsets.US_ASCII))).body());
+    }
+
+    private static Client.Answer successful(Client.Answer response) throws IOException {
+        if (response.status() >= FIRST_ERROR) {
+            throw new IOException("a request has failed: " + new String(response.body(), StandardCharsets.UTF_8));
+        }
+        return response;
+    }
+}
