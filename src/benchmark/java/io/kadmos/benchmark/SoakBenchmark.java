@@ -21,8 +21,8 @@ import io.kadmos.platform.rocksdb.TestVolume;
 
 /**
  * Writes many times the size of small volumes, of which 40% hold live data, while a node is killed and another joins.
- * Draws the first node's disk use, memory and open files, and the latency of small writes. Mounting the volumes needs
- * root on Linux.
+ * Two clients run transactions meanwhile. Draws the first node's disk use, memory and open files, and the latency of
+ * small writes. Mounting the volumes needs root on Linux.
  */
 public final class SoakBenchmark {
 
@@ -35,6 +35,7 @@ public final class SoakBenchmark {
     private static final Duration OUTAGE = Duration.ofSeconds(15);
 
     private final Nodes nodes;
+    private final SoakTransactions transactions;
     private final File volume;
     private final long goalBytes;
     private final SoakClient.Totals totals = new SoakClient.Totals(new AtomicLong(), new AtomicLong(),
@@ -44,6 +45,7 @@ public final class SoakBenchmark {
 
     private SoakBenchmark(Nodes nodes, Path volume, int volumesWritten) {
         this.nodes = nodes;
+        this.transactions = new SoakTransactions(nodes);
         this.volume = volume.toFile();
         this.goalBytes = ((long) volumesWritten * VOLUME_MEBIBYTES) << 20;
     }
@@ -79,6 +81,9 @@ public final class SoakBenchmark {
                 client.run(() -> hasWritten(1), Duration.ofMillis(client == small ? 10 : 0));
                 return null;
             }));
+        }
+        for (int node : List.of(0, NODES - 1)) { // the node that is measured, and the node that is killed
+            running.add(threads.submit(() -> transactions.run(node, () -> hasWritten(1))));
         }
         while (!running.isEmpty()) {
             sample(small);
@@ -129,8 +134,9 @@ public final class SoakBenchmark {
         Histogram latencies = small.latencies().getIntervalHistogram();
         double p50 = latencies.getValueAtPercentile(50) / 1e3;
         double p99 = latencies.getValueAtPercentile(99) / 1e3;
-        System.out.printf("%d s: %d MiB written; volume %d MiB; %s; small PUT p50 %.0f ms, p99 %.0f ms%n", seconds(),
-                totals.writtenBytes().get() >> 20, peakBytes >> 20, footprint, p50, p99);
+        System.out.printf("%d s: %d MiB written; volume %d MiB; %s; small PUT p50 %.0f ms, p99 %.0f ms; %d transfers%n",
+                seconds(), totals.writtenBytes().get() >> 20, peakBytes >> 20, footprint, p50, p99,
+                transactions.transfers());
         if (!hasWritten(1)) {
             chart.add("Peak use of a volume of " + VOLUME_MEBIBYTES + " MiB", seconds(), peakBytes >> 20);
             chart.add("Resident memory (MiB)", seconds(), footprint.mebibytes());
