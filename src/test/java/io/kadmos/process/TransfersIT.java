@@ -5,13 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Collectors;
@@ -37,12 +40,15 @@ final class TransfersIT {
     /** The last client only reads. */
     private static final int CLIENTS = WRITERS + 1;
     /** The first step may have begun before the event that precedes it. */
-    private static final int STEPS = 3;
+    private static final int STEPS = 2;
+    /** The pause between the steps of a client while a node starts, which leaves the CPU to that node. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(CLIENTS);
     /** The sum of the acknowledged transfers of each account. */
     private final AtomicLongArray moved = new AtomicLongArray(ACCOUNTS.size());
     private final List<Future<?>> clients = new ArrayList<>();
+    private volatile CountDownLatch started = new CountDownLatch(0);
     private volatile boolean isDone;
 
     @Test
@@ -65,7 +71,6 @@ final class TransfersIT {
                 threads.shutdownNow();
             }
         }
-        System.out.println("steps of each client: " + acknowledged);
     }
 
     private void killInTurn(ProcessCluster cluster) throws Exception {
@@ -73,14 +78,17 @@ final class TransfersIT {
         for (ProcessNode node : cluster.nodes()) {
             node.kill();
             awaitProgressOfEveryClient();
+            started = new CountDownLatch(1);
             node.start();
             node.awaitReady();
+            started.countDown();
+            awaitProgressOfEveryClient();
         }
-        awaitProgressOfEveryClient();
     }
 
     private void awaitProgressOfEveryClient() {
         int[] before = IntStream.range(0, CLIENTS).map(acknowledged::get).toArray();
+        long began = System.nanoTime();
         await().atMost(TIMEOUT).until(() -> {
             for (Future<?> client : clients) {
                 if (client.isDone()) {
@@ -89,9 +97,11 @@ final class TransfersIT {
             }
             return IntStream.range(0, CLIENTS).allMatch(id -> acknowledged.get(id) >= before[id] + STEPS);
         });
+        System.out.printf("%s: every client made progress in %d ms; steps %s%n", Instant.now(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began), acknowledged);
     }
 
-    private void run(ProcessCluster cluster, int id) {
+    private int run(ProcessCluster cluster, int id) throws InterruptedException {
         SplittableRandom random = new SplittableRandom(id);
         try (KadmosClient kadmos = connect(cluster, id)) {
             while (!isDone) {
@@ -102,8 +112,10 @@ final class TransfersIT {
                             .isEqualTo(BALANCE * ACCOUNTS.size());
                 }
                 acknowledged.incrementAndGet(id);
+                var _ = started.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
+        return acknowledged.get(id);
     }
 
     private void transfer(KadmosClient kadmos, int id, SplittableRandom random) {
