@@ -16,13 +16,15 @@ class ComponentsTest {
     private static final String MAIN_CLASSES = Kadmos.class.getProtectionDomain().getCodeSource().getLocation()
             .getPath();
 
+    /** The demo registers its own routes, which an ordinary node must not have. */
     @Test
     void theScanFindsEveryComponentAndNoTestClass() {
         String[] scanned = Kadmos.class.getAnnotation(SpringBootApplication.class).scanBasePackages();
 
         assertThat(Stream.of(scanned).flatMap(each -> components(each, "")))
                 .containsExactlyInAnyOrderElementsOf(components("io.kadmos", MAIN_CLASSES)
-                        .filter(name -> !name.equals(Kadmos.class.getName())).toList());
+                        .filter(name -> !name.equals(Kadmos.class.getName()))
+                        .filter(name -> !name.startsWith("io.kadmos.demo.")).toList());
     }
 
     /** The components of a package whose path contains {@code location}, including conditional components. */

@@ -33,7 +33,7 @@ import io.kadmos.service.policy.TransactionReview;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.TransactionCalls;
 
-/** Runs the transactions of clients, with the permissions, policies and audit lines of single operations. Thread-safe. */
+/** Runs transactions, with the permissions, policies and audit lines of single operations. Thread-safe. */
 @Component
 public record TransactionService(TransactionCalls calls, PolicyEnforcer policies, Admission admission) {
 

@@ -36,7 +36,9 @@ final class InstallationIT {
             done
             ssh() {
               host=${1#root@} unshare -m bash -euo pipefail -c '
-                for each in etc opt lib:var/lib bin:usr/local/bin; do mount --bind "$top/$host/${each%:*}" "/${each#*:}"; done
+                for each in etc opt lib:var/lib bin:usr/local/bin; do
+                    mount --bind "$top/$host/${each%:*}" "/${each#*:}"
+                done
                 cd "$top/$host/root"; eval "$0"' "$2"
             }
             remote() {

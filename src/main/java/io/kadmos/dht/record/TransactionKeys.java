@@ -23,7 +23,7 @@ public final class TransactionKeys {
         return Key.of(RESULT + retry.hex());
     }
 
-    /** The transaction that must be finished for a row to come to rest: that of its lock, or of which it is the record. */
+    /** The transaction that holds the lock of a row, or of which the row is the record. */
     public static Optional<Version> unfinished(Key key, @Nullable RecordHeader header) {
         if (header == null || header.tombstone()) {
             return Optional.empty();

@@ -51,6 +51,7 @@ public record Policies(List<Policy> all) {
         return history.prefix() + history.keep() + (history.maxBytes() == 0 ? "" : " " + history.maxBytes());
     }
 
+    /** What the replicas need to know about the policies. */
     public PrefixRules rules(double cacheReserve) {
         SortedMap<String, Long> cacheSizes = new TreeMap<>();
         all.forEach(each -> cacheSizes.put(each.prefix(), each.cacheBytes()));

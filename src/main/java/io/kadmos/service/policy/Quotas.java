@@ -75,9 +75,12 @@ final class Quotas {
 
     /** Claims the growth of a prefix, and returns the action that ends the claim. @throws Problem if it does not fit */
     Runnable claim(Policy policy, long growth) {
+        if (growth <= 0) {
+            return () -> {};
+        }
         Claims all = claims.computeIfAbsent(policy.prefix(), _ -> new Claims());
         long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
-        while (growth > 0) {
+        while (true) {
             long ended = all.ended();
             long used = used(policy);
             require(policy, used, growth, policy.quotaBytes());
@@ -85,7 +88,6 @@ final class Quotas {
                 return () -> all.end(growth);
             }
         }
-        return () -> {};
     }
 
     /** Returns false after another claim has ended. @throws Problem at the deadline */

@@ -61,7 +61,7 @@ public final class Traces {
         return new OpId(TRANSACTION, attempt);
     }
 
-    /** The values that reached a disk. The chosen ones are in order, because no later ballot returns to an older one. */
+    /** The values that reached a disk. The chosen ones are in order, because no ballot returns to an older one. */
     public List<Integer> values() {
         return highestBallots.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
     }

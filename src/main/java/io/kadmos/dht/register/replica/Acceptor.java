@@ -51,7 +51,7 @@ final class Acceptor {
     }
 
     /**
-     * Whether an early ACCEPT may be treated like an ordinary one. This replica and the one that returned the basis then
+     * Whether an early ACCEPT may be treated like an ordinary one. This replica and the source of the basis then
      * form a quorum whose promises have no newer record (protocol.md R27).
      */
     static boolean admitsEarly(Row row, Ballot basis, Ballot ballot) {

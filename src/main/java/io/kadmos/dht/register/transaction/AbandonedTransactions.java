@@ -71,7 +71,7 @@ public final class AbandonedTransactions {
                 .isPresent();
     }
 
-    /** The identity round replaces a row that only this replica still has, and spreads one that only it has received. */
+    /** The identity round replaces a row that only this replica has, and spreads one that only it has received. */
     private void finish(Unfinished row, Runnable done) {
         Deadline deadline = Deadline.of(CALL, loop);
         List<Key> locked = row.key().equals(TransactionKeys.ofRecord(row.transaction()))

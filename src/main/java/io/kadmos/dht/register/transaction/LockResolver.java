@@ -105,7 +105,7 @@ public final class LockResolver implements LockHandler {
     }
 
     /**
-     * Acts on the state of a lock's transaction. Without a record, the transaction may have committed and finished since
+     * Acts on the state of a lock's transaction. Without a record, the transaction may have finished since
      * the lock was seen, so only a round can tell whether the lock is still there.
      */
     void resolve(Key key, TransactionLock lock, State state, Deadline deadline, Consumer<Ending> done) {

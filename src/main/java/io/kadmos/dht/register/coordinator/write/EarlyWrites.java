@@ -12,7 +12,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 
 /**
- * Decides which rounds of a gateway try an early ACCEPT (protocol.md R27). Safety does not depend on it. An early ACCEPT
+ * Decides which rounds try an early ACCEPT (protocol.md R27). Safety does not depend on it. An early ACCEPT
  * that meets a competing round costs an extra read, so a key that was contended recently gets none. Event loop only.
  */
 public final class EarlyWrites {
