@@ -16,7 +16,7 @@ public final class ClientTraining {
 
     /** Runs the command, which ends the process. */
     public static void main(String[] arguments) throws IOException {
-        HttpServer stub = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 1, "/",
+        HttpServer stub = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 1, "/",
                 exchange -> {
                     exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
                     exchange.getResponseHeaders().add("ETag", "\"1\"");

@@ -74,12 +74,12 @@ final class ApplicationRequestsIT {
     @ParameterizedTest
     @ValueSource(strings = {"PUT ", "POST ?append", "DELETE "})
     void marksARetryAlsoAfterManyOtherWrites(String request) {
-        String method = request.split(" ")[0];
+        String method = request.split(" ", 2)[0];
         String path = "/kv/retried-" + method;
         Supplier<HttpResponse<String>> send = () -> node.send(method, path + request.substring(method.length() + 1),
                 method.equals("DELETE") ? "" : "a", "Idempotency-Key: same");
 
-        assertThat(header(send.get(), "Idempotent-Replayed")).isNull();
+        assertThat(header(send.get(), "Idempotent-Replayed")).isEqualTo("none");
         assertThat(header(send.get(), "Idempotent-Replayed")).isEqualTo("true");
         IntStream.range(0, 20).forEach(_ -> node.put(path, "other"));
         assertThat(header(send.get(), "Idempotent-Replayed")).isEqualTo("true");
@@ -151,6 +151,6 @@ final class ApplicationRequestsIT {
     }
 
     private static String header(HttpResponse<?> response, String name) {
-        return response.headers().firstValue(name).orElse(null);
+        return response.headers().firstValue(name).orElse("none");
     }
 }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public final class TransactionReview implements AutoCloseable {
     /** Waits for eviction if the transaction will probably write to a cache, which it must not do under its locks. */
     public void prepare() {
         if (transaction.then().stream().anyMatch(step -> step instanceof Step.Put
-                && enforcer.policies().of(step.key()) instanceof Policy policy && policy.isCache())) {
+                && Optional.ofNullable(enforcer.policies().of(step.key())).filter(Policy::isCache).isPresent())) {
             rules.caches().awaitSpace(requester, CacheWrites.MAX_WAIT);
         }
     }
@@ -167,8 +168,9 @@ public final class TransactionReview implements AutoCloseable {
         Map<TransactionPart, Found> replaced = new LinkedHashMap<>();
         for (int i = 0; i < steps.size(); i++) {
             Found present = draft.values().get(steps.get(i).key());
+            Policy policy = policies.of(steps.get(i).key());
             if (isWrite(steps.get(i)) && present != null && !present.contentType().endsWith(Marks.LOCK)
-                    && policies.of(present.key()) instanceof Policy policy && policy.keepsHistory()) {
+                    && policy != null && policy.keepsHistory()) {
                 TransactionPart part = TransactionPart.ofStep(draft.isThen(), i);
                 replaced.put(part, part.check(() -> archivable(policy, present)));
             }

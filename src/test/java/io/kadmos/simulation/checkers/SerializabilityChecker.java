@@ -68,7 +68,7 @@ public final class SerializabilityChecker {
             if (first.number() != second.number() && (first.endedAt() < second.calledAt()
                     || second.reads().stream().anyMatch(first.writes()::contains)
                     || isOverwritten(first.writes(), second) || isOverwritten(first.reads(), second))) {
-                successors.get(first).add(second);
+                Objects.requireNonNull(successors.get(first)).add(second);
             }
         }
     }
@@ -100,7 +100,7 @@ public final class SerializabilityChecker {
             return Optional.of(List.copyOf(path.subList(path.indexOf(next), path.size())));
         }
         path.add(next);
-        for (Operation successor : successors.get(next)) {
+        for (Operation successor : successors.getOrDefault(next, Set.of())) {
             Optional<List<Operation>> found = cycle(successor, path, finished);
             if (found.isPresent()) {
                 return found;

@@ -3,7 +3,6 @@ package io.kadmos.dht.register.transaction;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -176,6 +175,8 @@ final class TransactionCodec {
     }
 
     private static Body body(ByteBuffer written) {
-        return new Body("", Bytes.wrap(Arrays.copyOf(written.array(), written.position())));
+        byte[] bytes = new byte[written.position()];
+        written.get(0, bytes);
+        return new Body("", Bytes.wrap(bytes));
     }
 }
