@@ -257,37 +257,37 @@ enum Mutant {
     ELSE_WITHOUT_COMMIT(Shape.TRANSACTIONS, "register.transaction.ElseWithoutCommitMutant",
             "register.transaction.TransactionRecords#abort"),
     /** A reader that finds no record returns the value under the lock. */
-    ABSENT_RETURNS_OLD(Shape.TRANSACTIONS, "register.transaction.AbsentReturnsOldMutant",
+    ABSENT_RETURNS_OLD(Shape.READER_PAUSED_AT_A_LOCK, "register.transaction.AbsentReturnsOldMutant",
             "register.transaction.LockResolver#resolve"),
     /** A lock counts as removed when one member has removed it. */
-    CLEANUP_BEFORE_CHOSEN(Shape.TRANSACTIONS, "register.coordinator.write.CleanupBeforeChosenMutant",
+    CLEANUP_BEFORE_CHOSEN(Shape.UNLOCKED_AT_ONE_MEMBER, "register.coordinator.write.CleanupBeforeChosenMutant",
             "register.coordinator.write.UnlockRound#confirm"),
     /** A gateway removes its locks when the outcome of its commit is unknown. */
-    UNLOCK_AFTER_TIMEOUT(Shape.TRANSACTIONS, "register.transaction.UnlockAfterTimeoutMutant",
+    UNLOCK_AFTER_TIMEOUT(Shape.COMMIT_UNHEARD, "register.transaction.UnlockAfterTimeoutMutant",
             "register.transaction.LockResolver#decide"),
     /** A slow gateway removes the lock of a later transaction. */
     ANY_LOCK_RESOLVED(Shape.TRANSACTIONS, "register.coordinator.write.AnyLockResolvedMutant",
             "register.coordinator.write.UnlockRound#isOwn"),
     /** One member's copy of a transaction record is believed. */
-    STATE_READ_LOCALLY(Shape.TRANSACTIONS, "register.transaction.StateReadLocallyMutant",
+    STATE_READ_LOCALLY(Shape.COMMITTED_AT_ONE_MEMBER, "register.transaction.StateReadLocallyMutant",
             "register.transaction.TransactionRecords#read"),
     /** The lock of an absent key is dropped like a tombstone. */
     LOCK_IS_TOMBSTONE(Shape.LOCK_IN_A_NEW_EPOCH, "register.upkeep.LockIsTombstoneMutant",
             "register.upkeep.OldTombstones#isForgettable"),
     /** A locked value expires, and its lock with it. */
-    LOCK_EXPIRES(Shape.TRANSACTIONS, "record.LockExpiresMutant",
+    LOCK_EXPIRES(Shape.EXPIRY_UNDER_A_LOCK, "record.LockExpiresMutant",
             "record.RecordHeader#isExpiredAt"),
     /** A write fails its condition on the version under a lock. */
-    REFUSED_UNDER_LOCK(Shape.TRANSACTIONS, "register.coordinator.write.RefusedUnderLockMutant",
+    REFUSED_UNDER_LOCK(Shape.CONDITION_UNDER_A_LOCK, "register.coordinator.write.RefusedUnderLockMutant",
             "register.coordinator.write.Write#decide"),
     /** A listing reports a locked record like any other. */
-    LOCK_LISTED(Shape.TRANSACTIONS, "register.coordinator.listing.LockListedMutant",
+    LOCK_LISTED(Shape.LISTING_UNDER_A_LOCK, "register.coordinator.listing.LockListedMutant",
             "register.coordinator.listing.ListedKey#isLocked"),
     /** A subscriber is told the locked record instead of the state under the lock. */
-    LOCK_REPORTED(Shape.TRANSACTIONS, "record.LockReportedMutant",
+    LOCK_REPORTED(Shape.LOCK_OF_AN_ABSENT_KEY, "record.LockReportedMutant",
             "record.Summary#unlocked"),
     /** A transaction evicts an idempotent write from the history without an idempotency record. */
-    RESOLVE_SKIPS_RECEIPT(Shape.TRANSACTIONS, "register.coordinator.write.ResolveSkipsReceiptMutant",
+    RESOLVE_SKIPS_RECEIPT(Shape.RETRY_BEHIND_TRANSACTIONS, "register.coordinator.write.ResolveSkipsReceiptMutant",
             "register.coordinator.write.LockRound#needsIdempotencyRecord"),
     /** A replica stores a lock in a directory that older versions can open. */
     LOCK_BEFORE_FORMAT(Shape.LOCK_BEFORE_THE_GATE, "storage.LockBeforeFormatMutant",
@@ -312,19 +312,19 @@ enum Mutant {
             "register.coordinator.round.PreferredMembers#ask",
             "register.coordinator.round.PreferredMembers#fastestFirst"),
     /** A declined early ACCEPT counts as never sent. */
-    DECLINE_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.DeclineWithdrawsMutant",
+    DECLINE_WITHDRAWS(Shape.DECLINED_DUPLICATE, "register.coordinator.write.DeclineWithdrawsMutant",
             "register.coordinator.write.Proposal#onEarlyResponse"),
     /** An early ACCEPT counts as never sent when its PREPARE is preempted. */
-    PREEMPTION_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.PreemptionWithdrawsMutant",
+    PREEMPTION_WITHDRAWS(Shape.PREEMPTED_DUPLICATE, "register.coordinator.write.PreemptionWithdrawsMutant",
             "register.coordinator.write.Proposal#onPrepareResponse"),
     /** The third member's promise withdraws an early ACCEPT. */
-    THIRD_PROMISE_WITHDRAWS(Shape.INTERRUPTED, "register.coordinator.write.ThirdPromiseWithdrawsMutant",
+    THIRD_PROMISE_WITHDRAWS(Shape.NEWER_AT_THE_THIRD, "register.coordinator.write.ThirdPromiseWithdrawsMutant",
             "register.coordinator.write.EarlyAccept#judge"),
     /** A write fails its condition on the near member's promise alone. */
     ONE_PROMISE_IS_CHOSEN(Shape.INTERRUPTED, "register.coordinator.write.OnePromiseIsChosenMutant",
             "register.coordinator.write.Proposal#proposeEarly"),
     /** A replica activates because it equals one sealed member, which may be itself. */
-    SAME_FROM_ONE(Shape.MOVING, "slot.transfer.SameFromOneMutant",
+    SAME_FROM_ONE(Shape.EQUAL_TO_ITSELF, "slot.transfer.SameFromOneMutant",
             "slot.transfer.SourceFingerprints#areSealedWith"),
     /** A digest still counts a corrupt row that was erased before a crash. */
     SAME_WHILE_RECOUNTING(Shape.RECOUNT_INTERRUPTED, "storage.SameWhileRecountingMutant",

@@ -31,6 +31,8 @@ class MutantTest {
             case RECORD_READ_LOCALLY, PRESENT_FORGOTTEN -> 4;
             case CHUNKS_DELETED_ON_ERROR -> 8;
             case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED, LEAVES_UNRELEASED -> 11;
+            case COMPARED_KEY_UNLOCKED -> 5;
+            case ELSE_WITHOUT_COMMIT -> 9;
             case LISTED_BY_ONE -> 29;
             case DECREES_IGNORED -> 100;
             case READ_WITHOUT_IDENTITY_ROUND -> 34;

@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
+import io.kadmos.dht.register.coordinator.write.EarlyCases;
 import io.kadmos.dht.register.coordinator.write.IdempotencyRecordCases;
 import io.kadmos.dht.register.coordinator.write.SentCases;
 import io.kadmos.dht.register.replica.EarlyOverAnAbsence;
 import io.kadmos.dht.register.upkeep.LockInANewEpoch;
+import io.kadmos.dht.slot.transfer.EqualToItself;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
 import io.kadmos.dht.storage.StorageCases;
@@ -27,6 +29,7 @@ import io.kadmos.simulation.scenarios.ReconfigurationScenarios;
 import io.kadmos.simulation.scenarios.RecoveryScenarios;
 import io.kadmos.simulation.scenarios.RetryScenarios;
 import io.kadmos.simulation.scenarios.StragglerScenario;
+import io.kadmos.simulation.scenarios.TransactionScenarios;
 import io.kadmos.simulation.scenarios.UpgradeScenarios;
 import io.kadmos.simulation.scenarios.WatchScenarios;
 import io.kadmos.simulation.script.Ending;
@@ -59,6 +62,32 @@ public enum Shape {
             rare("an older version would open a directory with a lock", StorageCases::storesLockInOldFormat)),
     /** A crash interrupts the recount of a digest. */
     RECOUNT_INTERRUPTED(rare("different rows have one fingerprint", StorageCases::equalsAfterInterruptedRecount)),
+    /** A reader sees a lock, and is paused until the transaction has been finished. */
+    READER_PAUSED_AT_A_LOCK(TransactionScenarios::pausedReader),
+    /** One member has the commit of a transaction whose gateway has crashed. */
+    COMMITTED_AT_ONE_MEMBER(TransactionScenarios::committedAtOneMember),
+    /** A conditional write meets the lock of a committed transaction. */
+    CONDITION_UNDER_A_LOCK(TransactionScenarios::conditionUnderALock),
+    /** A listing meets the lock of a committed transaction. */
+    LISTING_UNDER_A_LOCK(TransactionScenarios::listingUnderALock),
+    /** A TTL passes under the lock of a committed transaction. */
+    EXPIRY_UNDER_A_LOCK(TransactionScenarios::expiryUnderALock),
+    /** A gateway gets no response to a commit that succeeds. */
+    COMMIT_UNHEARD(TransactionScenarios::commitUnheard),
+    /** A transaction reads an absent key that a subscriber watches. */
+    LOCK_OF_AN_ABSENT_KEY(TransactionScenarios::lockOfAnAbsentKey),
+    /** A write is retried after many transactions on its key. */
+    RETRY_BEHIND_TRANSACTIONS(TransactionScenarios::retryBehindTransactions),
+    /** One member has removed a lock. */
+    UNLOCKED_AT_ONE_MEMBER(rare("a record may be removed while a quorum has its lock", EarlyCases::unlockedAtOneMember)),
+    /** The far member declines a duplicate of an early ACCEPT. */
+    DECLINED_DUPLICATE(rare("an accepted write counts as not sent", EarlyCases::declinedDuplicate)),
+    /** The far member rejects a duplicate of the PREPARE of an early ACCEPT. */
+    PREEMPTED_DUPLICATE(rare("an accepted write counts as not sent", EarlyCases::preemptedDuplicate)),
+    /** The third member has a newer record than the basis of an early ACCEPT. */
+    NEWER_AT_THE_THIRD(rare("one ballot has two records", EarlyCases::newerAtTheThird)),
+    /** A member that stays has missed a write. */
+    EQUAL_TO_ITSELF(rare("a replica activates without a chosen write", EqualToItself::activates)),
     /** A member comes back with an empty disk. */
     NEW_DISK(DiskScenarios::newDisk),
     /** A member comes back with a rolled-back disk. */

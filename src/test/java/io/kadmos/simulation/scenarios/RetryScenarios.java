@@ -126,6 +126,8 @@ public final class RetryScenarios {
     /** The other members report full disks in their promises, so the gateway withdraws its early ACCEPT. */
     public static Ending earlyOnAFullDisk(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.slowNetwork(SLOW_DATAGRAMS);
+            script.pass(Duration.ofSeconds(10));
             script.put(0, "old");
             script.machine(1).disk().full(true);
             script.machine(2).disk().full(true);
