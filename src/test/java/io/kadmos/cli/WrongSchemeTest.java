@@ -1,5 +1,6 @@
 package io.kadmos.cli;
 
+import java.net.SocketException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -37,11 +38,18 @@ final class WrongSchemeTest {
 
     private static String getFrom(String scheme, String body) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> respond(server, body));
+            Thread.ofVirtual().start(() -> serve(server, body));
             Invocation get = Invocation.of(Map.of("KADMOS_URL", scheme + "://127.0.0.1:" + server.getLocalPort()),
                     "get", "a");
             assertThat(get.exitCode()).isOne();
             return get.err();
+        }
+    }
+
+    /** On a slow machine the first connection may time out, and the command connects again. */
+    private static void serve(ServerSocket server, String body) {
+        while (!server.isClosed()) {
+            respond(server, body);
         }
     }
 
@@ -52,6 +60,8 @@ final class WrongSchemeTest {
                     + (body.startsWith("{") ? "application/problem+json" : "text/plain") + "\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII));
             socket.getInputStream().readAllBytes();
+        } catch (SocketException _) {
+            // The command has given up this connection, or the test has ended.
         } catch (IOException e) {
             throw new AssertionError(e);
         }

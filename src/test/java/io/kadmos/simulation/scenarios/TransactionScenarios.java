@@ -137,6 +137,8 @@ public final class TransactionScenarios {
     public static Ending commitUnheard(long seed) {
         return run(seed, tale -> {
             tale.script.put(0, "old");
+            tale.script.slowDisk(1, SLOW_DATAGRAMS);
+            tale.script.slowDisk(2, SLOW_DATAGRAMS);
             int holder = tale.untilCommitted();
             Partition silence = tale.script.isolate(0);
             tale.findSecond(holder);
@@ -150,6 +152,9 @@ public final class TransactionScenarios {
     /** A subscriber watches an absent key that a transaction only reads. */
     public static Ending lockOfAnAbsentKey(long seed) {
         return run(seed, tale -> {
+            tale.script.put(0, "old");
+            tale.script.delete(0);
+            tale.script.pass(Duration.ofSeconds(2));
             RecordingSubscriber subscriber = new RecordingSubscriber();
             var _ = tale.node(1).watch(new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))),
                     WatchHandle.NOW, subscriber);

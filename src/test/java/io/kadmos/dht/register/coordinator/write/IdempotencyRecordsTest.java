@@ -89,7 +89,7 @@ class IdempotencyRecordsTest {
         retry.learn(known -> known.read(first.op(), held(idempotencyRecord), BALLOT));
         assertThat(retry.decide(later, BALLOT, TIME))
                 .isEqualTo(new Decision.Resolution(new Result.Done(
-                        new Applied(version(1), false, null, OptionalLong.empty(), null))));
+                        new Applied(version(1), false, null, OptionalLong.empty(), null, true))));
     }
 
     @Test
