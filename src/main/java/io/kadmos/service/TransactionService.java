@@ -90,7 +90,7 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                 return steps;
             });
             if (outcome instanceof Committed committed) {
-                review.committed();
+                review.committed(committed);
                 report(requester, committed);
                 return committed;
             }

@@ -52,7 +52,7 @@ export class DemoControls {
 
   command(command, name) {
     const [progress, result] = {
-      Stop: ['Stopping', `Stopped ${name}. Its copies are rebuilt after ${this.demo.replaceAfterSeconds} s.`],
+      Stop: ['Stopping', `Stopped ${name}. The others notice that, wait ${this.demo.replaceAfterSeconds} s, and rebuild its copies.`],
       Start: ['Starting', `Started ${name}. Nearby slots move there.`],
       Drain: ['Draining', `${name} hands over its slots, and then leaves.`],
     }[command];

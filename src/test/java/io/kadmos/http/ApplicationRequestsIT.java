@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -113,12 +112,28 @@ final class ApplicationRequestsIT {
     }
 
     @Test
+    void anImportRestoresALockWithoutItsLease() {
+        String lease = acquire("/kv/restored/job", "alice");
+        String backup = node.get("/cluster/export?prefix=restored/").body();
+        assertThat(post("/kv/restored/job?unlock=" + lease)).isEqualTo(200);
+
+        assertThat(node.send("POST", "/cluster/import?existing=keep", backup, "Content-Type: application/x-ndjson")
+                .statusCode()).isEqualTo(200);
+
+        assertThat(post("/kv/restored/job?ttl=1h&renew=" + lease)).isEqualTo(412);
+        assertThat(node.send("LOCK", "/kv/restored/job?lease", "bob").statusCode()).isEqualTo(423);
+    }
+
+    @Test
     void rejectsALeaseInTheWrongPlace() {
         String lease = acquire("/kv/locks/c", "alice");
 
         assertThat(List.of(node.send("UNLOCK", "/kv/locks/c?lease=" + lease, "").statusCode(),
                 node.send("LOCK", "/kv/locks/c?renew=" + lease, "alice").statusCode(),
-                post("/kv/locks/c?renew=" + lease), post("/kv/locks/c?unlock="))).containsOnly(400);
+                node.send("DELETE", "/kv/locks/c?unlock=" + lease, "").statusCode(),
+                node.send("DELETE", "/kv/locks/c?lease=" + lease, "").statusCode(),
+                node.put("/kv/locks/c?ttl=30s&renew=" + lease, "").statusCode(),
+                post("/kv/locks/c?touch&ttl=30s&renew=" + lease), post("/kv/locks/c?renew=" + lease), post("/kv/locks/c?unlock="))).containsOnly(400);
         assertThat(node.get("/kv/locks/c").statusCode()).isEqualTo(200);
     }
 
@@ -139,7 +154,7 @@ final class ApplicationRequestsIT {
     }
 
     private static String acquire(String path, String holder) {
-        return Objects.requireNonNull(header(node.send("LOCK", path + "?lease&ttl=1h", holder), "Kadmos-Lease"));
+        return node.send("LOCK", path + "?lease&ttl=1h", holder).headers().firstValue("Kadmos-Lease").orElseThrow();
     }
 
     private static int post(String path) {

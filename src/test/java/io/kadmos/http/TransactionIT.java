@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -22,6 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.service.policy.PolicyEnforcer;
 
 /** Tests {@code POST /txn} on a real node: its form, its limits, retries, permissions and policies. */
 final class TransactionIT {
@@ -38,6 +42,7 @@ final class TransactionIT {
         Path policies = Files.writeString(directory.resolve("policies.yaml"), """
                 policies:
                   - {prefix: quota/, quota: 1KB}
+                  - {prefix: cached/, cache-size: 2MB}
                   - {prefix: kept/, history: {prefix: history/, keep: 90d}}
                 """);
         node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
@@ -167,6 +172,17 @@ final class TransactionIT {
         assertThat(totals).containsOnly(300);
         assertThat(IntStream.range(0, 3).mapToObj(i -> node.get("/kv/accounts/" + i, ADMIN).body()))
                 .containsOnly("100");
+    }
+
+    @Test
+    void aGetCountsAsAUseOfACacheEntry() {
+        node.put("/kv/cached/a", "x", ADMIN);
+
+        json(run("{'then':[{'get':'cached/a'},{'get':'cached/b'}]}"), 200);
+
+        PolicyEnforcer.CacheReads reads = node.bean(PolicyEnforcer.class).readsOf(
+                Objects.requireNonNull(node.bean(PolicyEnforcer.class).policies().of(Key.of("cached/a"))));
+        assertThat(List.of(reads.hits().sum(), reads.misses().sum())).containsOnly(1L);
     }
 
     private static boolean transfer(JsonNode read, int from, int to) {

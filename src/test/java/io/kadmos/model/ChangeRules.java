@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.kadmos.dht.record.Marks;
 import io.kadmos.model.Exchange.Change;
 import io.kadmos.model.PolicyFile.Mode;
 import io.kadmos.model.PolicyFile.Policy;
@@ -111,7 +112,7 @@ record ChangeRules(Exchange exchange, Change change) {
         requirePermission("admin");
         Value saved = exchange.backup.get(change.key());
         require(change.after() != null && change.after().content().equals(saved.content())
-                && change.after().type().equals(saved.type())
+                && change.after().type().equals(Marks.withoutLease(saved.type()))
                 && !(operation.keepsExisting() && change.before() != null),
                 "an import stores the value of the backup", this);
         requireExpiry(saved.expiresAt());

@@ -26,7 +26,7 @@ final class Leases {
     private final Map<String, String> ofLeases = new HashMap<>();
     private final Map<String, List<String>> granted = new HashMap<>();
     private final Map<String, Instant> released = new HashMap<>();
-    /** Exception: an import may bring back a lock together with its lease. */
+    /** Exception: an import may replace a lock, which this class would take for a renewal. */
     private boolean hasImported;
     private String latestKey;
     private int sent;

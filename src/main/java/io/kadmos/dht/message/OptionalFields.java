@@ -125,7 +125,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 .map(response -> response instanceof StateTransferPage page
                         ? page.closedTimestamp()
                         : ClosedTimestamp.NONE)
-                .reduce(ClosedTimestamp.NONE, ClosedTimestamp::and), out);
+                .reduce(ClosedTimestamp::and).orElse(ClosedTimestamp.NONE), out);
         List<Long> fingerprints = responses.stream()
                 .map(response -> response instanceof StateTransferPage page ? page.fingerprint() : 0L).toList();
         if (fingerprints.stream().anyMatch(fingerprint -> fingerprint != 0)) {

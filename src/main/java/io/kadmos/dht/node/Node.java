@@ -119,6 +119,15 @@ public final class Node {
         });
     }
 
+    /** Delays the eviction of a cache entry that a client has read in a transaction. */
+    public void markRead(Key key) {
+        loop.execute(() -> {
+            if (running != null) {
+                running.operations().prefixes().read(key);
+            }
+        });
+    }
+
     /** Counts and evicts by these rules from now on. May be called before {@link #start}. */
     public void replacePrefixRules(PrefixRules rules) {
         loop.execute(() -> {

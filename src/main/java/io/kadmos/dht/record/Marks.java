@@ -50,8 +50,13 @@ public final class Marks {
         return leased.find() ? Optional.of(leased.group(1)) : Optional.empty();
     }
 
+    /** The content type of a lock that no lease can renew or release. */
+    public static String withoutLease(String stored) {
+        return LEASED.matcher(stored).replaceFirst(LOCK);
+    }
+
     private static String withoutLock(String stored) {
-        return stored.endsWith(LOCK) ? without(LOCK, LEASED.matcher(stored).replaceFirst(LOCK)) : stored;
+        return stored.endsWith(LOCK) ? without(LOCK, withoutLease(stored)) : stored;
     }
 
     /** The content type of a cache entry. A type of the maximum length has no space to record an own TTL. */

@@ -22,7 +22,7 @@ final class PeerTimings {
     private static final long MIN_OVERDUE_NANOS = 4_000_000;
 
     /** A peer that accepts nothing for this long is stalled, not busy. */
-    private static final long STALLED_NANOS = 500_000_000;
+    private static final long STALLED_NANOS = 1_000_000_000;
 
     /** The least recently called peer comes first. */
     private final SequencedMap<Id, PeerTiming> known = new LinkedHashMap<>(16, 0.75f, true);

@@ -130,7 +130,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         return client.isOverdue(peer);
     }
 
-    /** Whether half of the calls that a peer may have are in flight, and it has accepted a record in the last 0.5 s. */
+    /** Whether half of the calls that a peer may have are in flight, and it has accepted a record within a second. */
     public boolean isBusy(Id peer) {
         return client.isBusy(peer);
     }

@@ -73,7 +73,7 @@ final class LineMembers {
         try {
             return Bytes.wrap(parser.getBinaryValue(BASE64));
         } catch (JacksonException e) {
-            throw bad("\"value\" must be Base64; " + JsonInput.describeInLine(e));
+            throw bad("\"value\" must be Base64, and plain text belongs in \"text\"; " + JsonInput.describeInLine(e));
         }
     }
 

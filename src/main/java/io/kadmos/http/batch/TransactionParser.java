@@ -92,10 +92,10 @@ final class TransactionParser {
                 .orElseThrow(() -> LineMembers.bad("a condition must have a \"key\""));
         Optional<String> ifMatch = members.text("ifMatch");
         Optional<String> ifNoneMatch = members.text("ifNoneMatch");
-        members.requireNone();
         if (ifMatch.isEmpty() && ifNoneMatch.isEmpty()) {
-            throw LineMembers.bad("a condition must have \"ifMatch\" or \"ifNoneMatch\"");
+            throw LineMembers.bad("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags");
         }
+        members.requireNone();
         comparisons.add(new Comparison(key, EntityTags.conditions(ifMatch, ifNoneMatch)));
         bytes += key.length();
         return key;

@@ -3,10 +3,12 @@ package io.kadmos.http.common;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.Lease;
 
 /**
  * Rejects the query parameters with which clients of Consul, etcd and Cloudflare KV change what a write does. Ignoring
@@ -32,11 +34,22 @@ final class ForeignParameters {
             return;
         }
         Query query = new Query(request.getQueryString());
+        requireLeaseInPlace(query, request);
         for (String name : query.names()) {
             String advice = advice(name, query, request);
             if (advice != null) {
                 throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" is not supported; " + advice);
             }
+        }
+    }
+
+    /** A write that ignored a lease would remove or replace the lock of the next holder. */
+    private static void requireLeaseInPlace(Query query, HttpServletRequest request) {
+        boolean takesLease = request.getMethod().equals("POST") && !query.hasFunction();
+        if ((takesLease ? Stream.of("lease") : Stream.of("lease", "renew", "unlock"))
+                .flatMap(name -> query.once(name).stream()).anyMatch(Lease::isWellFormed)) {
+            throw new Problem(Kind.BAD_REQUEST, "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST"
+                    + " ?unlock=LEASE");
         }
     }
 

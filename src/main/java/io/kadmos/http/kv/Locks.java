@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.id.Key;
@@ -45,7 +44,7 @@ record Locks(LockService locks, LeaseService leases, KeyValueService values, Bod
 
     void lock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        Query query = withoutLease(Query.checked(request, Set.of("ttl")));
+        Query query = Query.checked(request, Set.of("ttl"));
         WriteOptions options = RequestHeaders.writeOptions(request, query.once("ttl"));
         boolean wantsLease = query.flag("lease");
         String contentType = RequestHeaders.contentType(request);
@@ -98,19 +97,9 @@ record Locks(LockService locks, LeaseService leases, KeyValueService values, Bod
         }
     }
 
-    /** Ignoring a lease would turn a renewal into an acquisition, and a release into a forced unlock. */
-    private static Query withoutLease(Query query) {
-        if (Stream.of("lease", "renew", "unlock").flatMap(name -> query.once(name).stream())
-                .anyMatch(Lease::isWellFormed)) {
-            throw new Problem(Kind.BAD_REQUEST, "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST"
-                    + " ?unlock=LEASE");
-        }
-        return query;
-    }
-
     void unlock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        var _ = withoutLease(Query.checked(request, Set.of("ttl"))); // ignores ttl, so one URL serves LOCK and UNLOCK
+        var _ = Query.checked(request, Set.of("ttl")); // ignores ttl, so one URL serves LOCK and UNLOCK
         if (request.getHeader("Lock-Token") != null) {
             throw webDavUnsupported();
         }

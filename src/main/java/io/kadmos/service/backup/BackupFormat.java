@@ -20,6 +20,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.format.Json;
 import io.kadmos.format.KeyNames;
@@ -199,7 +200,8 @@ public record BackupFormat(KeyNames keys, int maxValueBytes) {
             return new LargeEntry(keys.of(text(members, "key")), contentType, contentEncoding, length(members),
                     expiresAt);
         }
-        Body body = new Body(contentType, contentEncoding, bytes(members, "value"));
+        // The lease may have ended since the backup, and must not return.
+        Body body = new Body(Marks.withoutLease(contentType), contentEncoding, bytes(members, "value"));
         return new Entry(keys.of(text(members, "key")), body, expiresAt);
     }
 

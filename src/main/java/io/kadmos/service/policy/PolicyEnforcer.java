@@ -221,6 +221,15 @@ public final class PolicyEnforcer {
         return found;
     }
 
+    /** Lets a get of a transaction count as a use of a cache entry. */
+    void wasRead(Key key, Optional<Read.Value> found) {
+        Policy cache = cacheOf(key);
+        if (cache != null) {
+            store.markRead(key);
+            var _ = counted(cache, found);
+        }
+    }
+
     /** Waits until the body of a put may be read; null if the key is not in a cache. */
     public @Nullable Reserved<Boolean> admitBody(Key key, long length) {
         return cacheOf(key) == null ? null : memory.admitBody(length);

@@ -24,6 +24,7 @@ import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.Transaction.Step;
+import io.kadmos.dht.register.transaction.TransactionOutcome;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -200,8 +201,13 @@ public final class TransactionReview implements AutoCloseable {
     }
 
     /** Keeps the histories within their sizes, after the transaction has committed. */
-    public void committed() {
+    public void committed(TransactionOutcome.Committed outcome) {
         close();
+        for (TransactionOutcome.Result result : outcome.results()) {
+            if (result instanceof TransactionOutcome.Result.Got(var key, var value)) {
+                enforcer.wasRead(key, value);
+            }
+        }
         histories.forEach(rules.history().limit()::enforce);
     }
 

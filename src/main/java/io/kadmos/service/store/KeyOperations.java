@@ -89,6 +89,11 @@ public final class KeyOperations {
         return outcome instanceof PreconditionFailed ? null : outcome;
     }
 
+    /** Delays the eviction of a cache entry. */
+    public void markRead(Key key) {
+        node.markRead(key);
+    }
+
     public ClusterUsage usage() {
         return calls.await(node.usage());
     }

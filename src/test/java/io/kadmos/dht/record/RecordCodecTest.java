@@ -95,7 +95,7 @@ class RecordCodecTest {
     void refusesARecordWithAFlagThatItDoesNotKnow() {
         ByteBuffer written = written(
                 new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, WRITE_HISTORY), Body.NONE));
-        written.put(0, (byte) (written.get(0) | 4));
+        written.put(0, (byte) (written.get(0) | 16));
         assertThatThrownBy(() -> RecordCodec.readRecord(written)).isInstanceOf(IllegalArgumentException.class);
     }
 

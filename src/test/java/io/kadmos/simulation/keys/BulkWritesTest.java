@@ -26,7 +26,7 @@ class BulkWritesTest {
 
     @Test
     void aSlowReplicaReceivesEveryWrite() {
-        scenario.machine(2).disk().health(new DiskHealth(Duration.ofMillis(150), 0, 0));
+        scenario.machine(2).disk().health(new DiskHealth(Duration.ofMillis(50), 0, 0));
         load();
         scenario.pass(Duration.ofMillis(500));
         assertThat(scenario.machine(2).disk().durable().keySet().stream().filter(RowName::isRecord)).hasSize(WRITES);

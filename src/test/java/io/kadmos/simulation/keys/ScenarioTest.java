@@ -106,6 +106,8 @@ class ScenarioTest {
     void aMinorityNeitherWritesNorReads() {
         three.put(0, KEY, "hello");
         three.isolate(2);
+        assertThat(three.put(2, KEY, "early")).as("before the others are overdue (protocol.md R27)")
+                .isInstanceOfAny(OutcomeUnknown.class, NotApplied.class);
         assertThat(three.put(2, KEY, "alone")).isInstanceOf(NotApplied.class);
         assertThat(three.get(2, KEY)).isInstanceOf(NotApplied.class);
         assertThat(three.put(0, KEY, "together")).isInstanceOf(Written.class);

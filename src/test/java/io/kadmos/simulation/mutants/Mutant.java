@@ -308,7 +308,7 @@ enum Mutant {
     NEAR_ACCEPTS_EARLY(Shape.INTERRUPTED, "register.coordinator.round.NearAcceptsEarlyMutant",
             "register.coordinator.round.PreferredMembers#ask"),
     /** An early ACCEPT goes to both other members. */
-    SENT_TO_BOTH(Shape.INTERRUPTED, "register.coordinator.round.SentToBothMutant",
+    SENT_TO_BOTH(Shape.NEWER_AT_THE_FAR_MEMBER, "register.coordinator.round.SentToBothMutant",
             "register.coordinator.round.PreferredMembers#ask",
             "register.coordinator.round.PreferredMembers#fastestFirst"),
     /** A declined early ACCEPT counts as never sent. */

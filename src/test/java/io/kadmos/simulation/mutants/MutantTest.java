@@ -33,7 +33,7 @@ class MutantTest {
             case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED, LEAVES_UNRELEASED -> 11;
             case COMPARED_KEY_UNLOCKED -> 5;
             case ELSE_WITHOUT_COMMIT -> 9;
-            case EARLY_WHEN_FULL, PROMISE_UNCHECKED -> 3;
+            case EARLY_WHEN_FULL, PROMISE_UNCHECKED, ONE_PROMISE_IS_CHOSEN -> 3;
             case LISTED_BY_ONE -> 29;
             case DECREES_IGNORED -> 100;
             case READ_WITHOUT_IDENTITY_ROUND -> 34;

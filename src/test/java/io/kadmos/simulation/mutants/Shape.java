@@ -88,6 +88,8 @@ public enum Shape {
     NEWER_AT_THE_THIRD(rare("one ballot has two records", EarlyCases::newerAtTheThird)),
     /** A member that stays has missed a write. */
     EQUAL_TO_ITSELF(rare("a replica activates without a chosen write", EqualToItself::activates)),
+    /** The far member of an early ACCEPT alone has a newer record. */
+    NEWER_AT_THE_FAR_MEMBER(RetryScenarios::newerAtTheFarMember),
     /** A member comes back with an empty disk. */
     NEW_DISK(DiskScenarios::newDisk),
     /** A member comes back with a rolled-back disk. */

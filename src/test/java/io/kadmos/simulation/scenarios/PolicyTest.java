@@ -51,7 +51,8 @@ class PolicyTest {
             useCache(scenario, 0);
             scenario.pass(Duration.ofSeconds(10));
             scenario.within(ScriptedScenario.LONG, Facts.isSettled());
-            scenario.pass(Duration.ofSeconds(2));
+            // A node extrapolates each peer's count until it has refreshed that report, one peer every five seconds.
+            scenario.pass(Duration.ofSeconds(17));
             assertThat(IntStream.range(0, 4).mapToObj(machine -> usage(scenario, machine)))
                     .containsOnly(new PrefixUsage(1_200, 1_200_000, 1_100_000));
         });

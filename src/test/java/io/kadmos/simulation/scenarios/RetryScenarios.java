@@ -140,6 +140,22 @@ public final class RetryScenarios {
         });
     }
 
+    /** One member holds a record that was never chosen, and is the far member of the next write. */
+    public static Ending newerAtTheFarMember(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.slowNetwork(SLOW_DATAGRAMS);
+            script.pass(Duration.ofSeconds(10));
+            script.put(0, "old");
+            Partition silence = script.cut((from, to) -> to == 0 || (from == 0 && to == 2));
+            script.reply(script.beginPut(0, "unchosen", Conditions.NONE, SLOW_DATAGRAMS.multipliedBy(2)).outcome());
+            script.heal(silence);
+            script.pass(Duration.ofMillis(500));
+            script.put(2, "new");
+            script.pass(Duration.ofSeconds(1));
+            script.mayOnlyRead(0, "new");
+        });
+    }
+
     /** The slot is sealed between the promises for a new key and its ACCEPT. */
     public static Ending createdAcrossEpochs(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 4), script -> {

@@ -18,8 +18,8 @@ import io.kadmos.dht.register.coordinator.round.GatewayContext;
  */
 final class BulkWrites {
 
-    /** Each may add a call to a member that is about to become busy, and all of them must fit below its limit. */
-    static final int MAX_RUNNING = 96;
+    /** Each may add two calls to a member that is about to become busy, and all of them must fit below its limit. */
+    static final int MAX_RUNNING = 64;
     private static final Duration POLL = Duration.ofMillis(2);
 
     private final GatewayContext gateway;

@@ -48,7 +48,7 @@ class TransferServerTest {
         replica.pass();
         assertThat(responses).containsExactlyInAnyOrder(
                 new Response.StateTransferPage(false, List.of(new RowDigest(KEY, RECORD.accepted())), List.of(), false,
-                        ClosedTimestamp.NONE),
+                        ClosedTimestamp.NONE, replica.context.rows().fingerprint(WHERE.slot())),
                 new Response.Records(List.of(new KeyedRecord(KEY, RECORD))));
     }
 
@@ -85,7 +85,7 @@ class TransferServerTest {
         ask(transferRequest(staying));
         replica.pass();
         assertThat(responses).containsExactly(
-                new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
+                new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE, replica.context.rows().fingerprint(WHERE.slot())));
     }
 
     @Test
@@ -95,7 +95,7 @@ class TransferServerTest {
         assertThat(responses).isEmpty();
         replica.pass();
         assertThat(responses).containsExactly(
-                new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
+                new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE, replica.context.rows().fingerprint(WHERE.slot())));
     }
 
     /** The replica still counts as sealed, but the activation has already erased rows of the sealed epoch. */
