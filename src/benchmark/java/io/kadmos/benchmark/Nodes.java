@@ -114,7 +114,11 @@ final class Nodes implements AutoCloseable {
 
     /** Kills the last node without a graceful shutdown. */
     void killLast() {
-        processes.getLast().destroyForcibly();
+        kill(processes.size() - 1);
+    }
+
+    void kill(int node) {
+        processes.get(node).destroyForcibly();
     }
 
     /** Stops the last node with SIGSTOP. Its sockets stay open, but it responds to nothing. */

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.support.GenericApplicationContext;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.Kadmos;
 import io.kadmos.config.node.NodeScale;
@@ -16,17 +15,15 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.platform.process.CompilerPriority;
 
 /**
- * Measures how long large slots pause while a fourth node joins and drains, first without clients and then under
- * writes. The cluster has only four slots, so that few keys make them large and no empty slot lowers the mean.
+ * Measures how long large slots pause while one of three nodes is replaced, without clients and then under writes.
+ * The cluster has only two slots, so that few keys make them large and no empty slot lowers the mean.
  */
 public final class PauseBenchmark {
 
     private static final int NODES = 3;
-    private static final SlotSpace SLOTS = new SlotSpace(2);
-    /** Smaller clusters overwrite their keys, so that all have compiled as much code. */
-    private static final int MIN_WRITES = 100_000;
+    private static final int STAYING = 2;
+    private static final SlotSpace SLOTS = new SlotSpace(1);
     private static final Duration REST = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String PAUSE = "kadmos_slot_pause_seconds";
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -47,12 +44,12 @@ public final class PauseBenchmark {
         }
     }
 
-    /** The number of pauses on the initial members, and their total duration. */
+    /** The number of pauses on the nodes that stay, and their total duration. */
     private record Pauses(double count, double seconds) {
 
         static Pauses of(Nodes nodes) throws IOException {
             Pauses all = new Pauses(0, 0);
-            for (int port : nodes.managementPorts().subList(0, NODES)) {
+            for (int port : nodes.managementPorts().subList(0, STAYING)) {
                 Metrics node = Metrics.of(port);
                 all = new Pauses(all.count + node.sum(PAUSE + "_count"), all.seconds + node.sum(PAUSE + "_sum"));
             }
@@ -65,13 +62,18 @@ public final class PauseBenchmark {
         }
     }
 
-    /** Takes {@code keys} of all slots together, and {@code rate} and {@code connections} of the writers. */
+    /** Takes rising numbers of {@code keys} in all slots together, and the writers' {@code rate}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        for (LoadOptions options : LoadOptions.parse(arguments)) {
-            try (Nodes nodes = Nodes.start(Store.KADMOS_UNCACHED, PauseBenchmark::command, NODES, options.java(),
-                    Files.createTempDirectory("kadmos-benchmark"))) {
-                measure(nodes, options);
+        List<LoadOptions> sizes = LoadOptions.parse(arguments);
+        try (Nodes nodes = Nodes.start(Store.KADMOS_UNCACHED, PauseBenchmark::command, NODES, sizes.getFirst().java(),
+                Files.createTempDirectory("kadmos-benchmark"))) {
+            replace(nodes, sizes.getFirst(), "warm-up with empty slots");
+            for (LoadOptions options : sizes) {
+                new BulkWriter(nodes.ports().subList(0, STAYING)).put(options.keys(), Session::name);
+                Thread.sleep(REST);
+                replace(nodes, options, options.keys() / SLOTS.count() + " keys per slot, idle");
             }
+            replaceUnderWrites(nodes, sizes.getLast());
         }
     }
 
@@ -85,17 +87,12 @@ public final class PauseBenchmark {
         return command;
     }
 
-    private static void measure(Nodes nodes, LoadOptions options) throws IOException, InterruptedException {
-        List<Integer> ports = nodes.ports();
-        new BulkWriter(ports).put(Math.max(MIN_WRITES, options.keys()), i -> Session.name(i % options.keys()));
-        Thread.sleep(REST);
-        String name = options.keys() / SLOTS.count() + " keys per slot, ";
-        joinAndDrain(nodes, options, name + "idle");
-        Load writers = new Load(ports, options);
+    private static void replaceUnderWrites(Nodes nodes, LoadOptions options) throws InterruptedException {
+        Load writers = new Load(nodes.ports().subList(0, STAYING), options);
         Load.sideBySide(2, side -> () -> {
             try {
                 if (side == 0) {
-                    joinAndDrain(nodes, options, name + "under writes");
+                    replace(nodes, options, options.keys() / SLOTS.count() + " keys per slot, under writes");
                 } else {
                     ScaleBenchmark.print(writers.run(Work.PUT, Duration.ofDays(1)));
                 }
@@ -106,27 +103,14 @@ public final class PauseBenchmark {
         });
     }
 
-    private static void joinAndDrain(Nodes nodes, LoadOptions options, String name)
+    /** Adds a node and drains the one that was added before it, which moves every slot. */
+    private static void replace(Nodes nodes, LoadOptions options, String name)
             throws IOException, InterruptedException {
         Pauses before = Pauses.of(nodes);
+        int leaving = nodes.ports().size() - 1;
         nodes.join(options.java());
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-        do {
-            if (System.nanoTime() > deadlineNanos) {
-                throw new IOException("the join did not finish within " + PATIENCE);
-            }
-            Thread.sleep(REST);
-        } while (!hasJoined(nodes));
-        Pauses joined = Pauses.of(nodes);
-        Departure.of(nodes.ports().getLast());
-        nodes.killLast();
-        Pauses drained = Pauses.of(nodes);
-        System.out.printf("%s: %s (join: %s; drain: %s)%n", name, drained.since(before), joined.since(before),
-                drained.since(joined));
-    }
-
-    private static boolean hasJoined(Nodes nodes) throws IOException {
-        return Metrics.of(nodes.managementPorts().getLast()).sum("kadmos_slots_held") > 0 && new JsonMapper()
-                .readTree(JoinBenchmark.get(nodes.ports().getLast(), "/cluster")).required("settled").asBoolean();
+        Departure.of(nodes.ports().get(leaving));
+        nodes.kill(leaving);
+        System.out.println(name + ": " + Pauses.of(nodes).since(before));
     }
 }
