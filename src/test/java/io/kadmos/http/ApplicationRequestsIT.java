@@ -133,7 +133,8 @@ final class ApplicationRequestsIT {
                 node.send("DELETE", "/kv/locks/c?unlock=" + lease, "").statusCode(),
                 node.send("DELETE", "/kv/locks/c?lease=" + lease, "").statusCode(),
                 node.put("/kv/locks/c?ttl=30s&renew=" + lease, "").statusCode(),
-                post("/kv/locks/c?touch&ttl=30s&renew=" + lease), post("/kv/locks/c?renew=" + lease), post("/kv/locks/c?unlock="))).containsOnly(400);
+                post("/kv/locks/c?touch&ttl=30s&renew=" + lease), post("/kv/locks/c?renew=" + lease),
+                post("/kv/locks/c?unlock="))).containsOnly(400);
         assertThat(node.get("/kv/locks/c").statusCode()).isEqualTo(200);
     }
 

@@ -91,8 +91,7 @@ final class ResponseCodec {
             case Response.Usage(var report) -> out.usage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
             case View view -> writeView(view, out);
-            case Accepted(), Response.Declined(), RoundEnded(), Released(), Response.ReadsRecorded(),
-                    DisksForceRemoved() -> {
+            case Accepted(), Response.Declined(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
                 // These have no fields.
             }
             case NotActive(), Corrupt(), Busy(), Unsupported() -> {

@@ -27,8 +27,8 @@ import io.kadmos.platform.net.VertxEventLoop;
 final class RocksDiskReadersTest {
 
     private static final RocksDisk.Settings SETTINGS = new RocksDisk.Settings(true, 1, 1 << 20, 16 << 20, true);
-    private static final List<byte[]> BODIES = List.of(new byte[] {BodyTable.firstKey()[0], 1},
-            new byte[] {BodyTable.firstKey()[0], 2});
+    private static final List<byte[]> BODIES = List.of(new byte[]{BodyTable.firstKey()[0], 1},
+            new byte[]{BodyTable.firstKey()[0], 2});
     /** Enough that the row in the middle shares no block with the entries of the bodies. */
     private static final int ROWS = 1_000;
     private static final String ROW = "x".repeat(200);

@@ -79,7 +79,8 @@ public enum Shape {
     /** A write is retried after many transactions on its key. */
     RETRY_BEHIND_TRANSACTIONS(TransactionScenarios::retryBehindTransactions),
     /** One member has removed a lock. */
-    UNLOCKED_AT_ONE_MEMBER(rare("a record may be removed while a quorum has its lock", EarlyCases::unlockedAtOneMember)),
+    UNLOCKED_AT_ONE_MEMBER(
+            rare("a record may be removed while a quorum has its lock", EarlyCases::unlockedAtOneMember)),
     /** The far member declines a duplicate of an early ACCEPT. */
     DECLINED_DUPLICATE(rare("an accepted write counts as not sent", EarlyCases::declinedDuplicate)),
     /** The far member rejects a duplicate of the PREPARE of an early ACCEPT. */

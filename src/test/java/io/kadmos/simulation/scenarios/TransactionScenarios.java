@@ -189,7 +189,8 @@ public final class TransactionScenarios {
     }
 
     private CompletableFuture<TransactionOutcome> begin(Duration timeout) {
-        List<Step> puts = Stream.of(key, SECOND).<Step>map(each -> new Step.Put(each, Scenario.body("new"), null, false))
+        List<Step> puts = Stream.of(key, SECOND)
+                .<Step>map(each -> new Step.Put(each, Scenario.body("new"), null, false))
                 .toList();
         return node(0).transact(new Transaction(List.of(), puts, List.of(), null), Review.NONE, Call.within(timeout));
     }

@@ -85,7 +85,8 @@ class TransferServerTest {
         ask(transferRequest(staying));
         replica.pass();
         assertThat(responses).containsExactly(
-                new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE, replica.context.rows().fingerprint(WHERE.slot())));
+                new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE,
+                        replica.context.rows().fingerprint(WHERE.slot())));
     }
 
     @Test
@@ -95,7 +96,8 @@ class TransferServerTest {
         assertThat(responses).isEmpty();
         replica.pass();
         assertThat(responses).containsExactly(
-                new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE, replica.context.rows().fingerprint(WHERE.slot())));
+                new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE,
+                        replica.context.rows().fingerprint(WHERE.slot())));
     }
 
     /** The replica still counts as sealed, but the activation has already erased rows of the sealed epoch. */

@@ -35,7 +35,8 @@ public final class EarlyCases {
     private static Optional<EarlyCases> sentEarly(long seed) {
         EarlyCases round = new EarlyCases(seed);
         round.proposal.onPrepareResponse(A, new Response.Promised(null, null, false), TIME);
-        return Optional.of(round).filter(_ -> round.proposal.proposeEarly(B, 1, TIME) instanceof Proposal.Step.AcceptEarly);
+        return Optional.of(round)
+                .filter(_ -> round.proposal.proposeEarly(B, 1, TIME) instanceof Proposal.Step.AcceptEarly);
     }
 
     /** The far member declines a duplicate of what it has accepted. Returns whether the write counts as not sent. */
