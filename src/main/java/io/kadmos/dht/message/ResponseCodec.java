@@ -91,10 +91,10 @@ final class ResponseCodec {
             case Response.Usage(var report) -> out.usage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
             case View view -> writeView(view, out);
-            case Accepted(), Response.Declined(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
+            case Accepted(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
                 // These have no fields.
             }
-            case NotActive(), Corrupt(), Busy(), Unsupported() -> {
+            case NotActive(), Corrupt(), Busy(), Unsupported(), Response.Declined() -> {
                 // These rejections have no fields either.
             }
         }
