@@ -224,11 +224,12 @@ class ChurnTest {
         assertThat(scenario.cluster().durable(departing, Key.of(straggler))).as("after a restart").isPresent();
     }
 
-    /** Makes one machine accept a write that reaches no other machine. */
+    /** Makes one machine accept a write that reaches no other machine. It is too large for an early ACCEPT. */
     private void strand(Machine machine, String key) {
         scenario.network().conditions(new NetworkConditions(Duration.ofMillis(20), 0, 0, 0, 0));
         CompletableFuture<WriteOutcome> write = machine.node().orElseThrow().write(Key.of(key),
-                scenario.mutation(new Effect.Put(Scenario.body("straggler"), null)), Call.within(Scenario.TIMEOUT));
+                scenario.mutation(new Effect.Put(Scenario.body("s".repeat(950)), null)),
+                Call.within(Scenario.TIMEOUT));
         scenario.pass(Duration.ofMillis(4));
         scenario.network().cut((from, to) -> from == machine.index());
         scenario.join(write);

@@ -56,7 +56,7 @@ class DepartureTest {
         scenario.machine(dead).crash();
         scenario.pass(UNTIL_SUSPECT);
         scenario.machine(0).drain(() -> {});
-        scenario.pass(Duration.ofSeconds(10));
+        scenario.pass(Duration.ofSeconds(15)); // seeds take 7 to 12 s
         assertThat(status(scenario, 0).state()).as(status(scenario, 0).detail()).isEqualTo(State.DRAINED);
     }
 

@@ -28,7 +28,7 @@ class GrowthTest {
 
     /**
      * A read contacts two members; a write contacts two and then three. A gateway that is a member sends no datagram to
-     * itself.
+     * itself, and its early ACCEPT shares a datagram with the PREPARE.
      */
     @ParameterizedTest
     @ValueSource(ints = {3, 5, 9, 25})
@@ -41,7 +41,7 @@ class GrowthTest {
         double read = datagrams(nodes, i -> assertThat(nodes.get(i % size, "key-" + i)).isInstanceOf(Read.class));
         System.out.printf("%d nodes: %.1f datagrams for a read, %.1f for a write%n", size, read, write);
         assertThat(read).isBetween(1.5, 4.5);
-        assertThat(write).isBetween(5.5, 10.5);
+        assertThat(write).isBetween(4.5, 10.5);
     }
 
     @Test
