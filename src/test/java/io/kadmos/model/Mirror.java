@@ -5,6 +5,7 @@ import static io.kadmos.model.Violation.require;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -32,10 +33,10 @@ final class Mirror {
     }
 
     /** Applies the events of a connection until it is closed. */
-    void read(Stream<String> lines) {
+    void read(Iterator<String> lines) {
         Map<String, String> fields = new HashMap<>();
         try {
-            lines.forEach(line -> {
+            lines.forEachRemaining(line -> {
                 if (line.isEmpty()) {
                     apply(fields);
                     fields.clear();

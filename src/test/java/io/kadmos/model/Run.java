@@ -4,6 +4,7 @@ import static io.kadmos.model.Violation.require;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,7 +125,8 @@ final class Run {
     private void catchUp(String token) throws InterruptedException {
         Stream<String> lines = mirror.connect(node, token);
         if (lines != null) {
-            Thread reader = Thread.startVirtualThread(() -> mirror.read(lines));
+            Iterator<String> events = lines.iterator(); // the stream may be closed before the thread starts
+            Thread reader = Thread.startVirtualThread(() -> mirror.read(events));
             await(() -> mirror.equalsReadable(model.keys(), key -> model.tokens().allow(token, "read", key)),
                     "a mirror ends with exactly the current keys");
             lines.close();
