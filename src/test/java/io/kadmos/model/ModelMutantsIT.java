@@ -30,7 +30,7 @@ final class ModelMutantsIT {
             service.api.Requester#permission         | 2084  | a write needs its permission until it is committed
             service.policy.Policy$History#maxBytes   | 79    | a history shrinks to its size
             dht.register.Written#replicas            | 18    | only changes are logged as applied
-            service.policy.TransactionReview#review  | 0     | a
+            service.policy.TransactionReview#review  | 1     | a value expires only as its writer or the present policy
             service.value.Lease#isOn                 | 0     | a lease ends with its lock
             service.api.WriteOptions#keepsExpiry     | 0     | a value expires only as its writer or the present policy
             """)

@@ -134,11 +134,11 @@ final class TracingIT {
                 .PUT(BodyPublishers.ofString("value")));
     }
 
-    /** Whether both other nodes have an accept span for the write, and the parent of every span is present. */
+    /** Whether both other nodes have a span of an ordinary or early ACCEPT, and every parent is present. */
     private static boolean isComplete(List<Received> trace) {
         Set<String> ids = trace.stream().map(Received::id).collect(Collectors.toSet());
         Set<String> accepted = trace.stream().filter(each -> each.kind() == SpanKind.SPAN_KIND_SERVER
-                && each.name().equals("accept")).map(Received::node).collect(Collectors.toSet());
+                && Set.of("accept", "accept-if").contains(each.name())).map(Received::node).collect(Collectors.toSet());
         return accepted.equals(Set.of("bob", "carol")) && trace.stream()
                 .allMatch(each -> ids.contains(each.parent()) || each.parent().equals(CLIENT_SPAN));
     }
