@@ -88,7 +88,7 @@ public record ListedValues(KeyValueService service) {
         Optional<Read.Value> current;
         try {
             current = read.await();
-        } catch (Problem problem) { // the client is told that the value is omitted
+        } catch (Problem problem) { // the response marks the value as omitted
             rethrowDenial(problem);
             return false;
         }

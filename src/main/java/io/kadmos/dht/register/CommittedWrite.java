@@ -28,7 +28,7 @@ public record CommittedWrite(Version version, @Nullable Body body, long expiresA
                 body == null ? Body.NONE : body);
     }
 
-    /** What the client is told about the write. */
+    /** The result of the write, for the response. */
     public Applied effectOn(RecordHeader locked) {
         WriteHistory history = historyAfter(locked);
         return new Applied(version, locked.unlocked().tombstone(),

@@ -28,7 +28,7 @@ import io.kadmos.dht.register.coordinator.write.UnlockRound;
 import io.kadmos.dht.register.transaction.TransactionRecords.State;
 
 /**
- * Removes the locks of transactions, for whoever meets one (protocol.md X3, X4). It never removes a lock whose record
+ * Removes the locks of transactions that block a request (protocol.md X3, X4). It never removes a lock whose record
  * is open: it first aborts the transaction. Time decides only when that is tried, and the conditional write decides
  * whether it succeeds. Event loop only.
  */

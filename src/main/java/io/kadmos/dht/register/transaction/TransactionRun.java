@@ -59,7 +59,7 @@ public final class TransactionRun {
     private final Backoff backoff;
     private @Nullable Consumer<TransactionOutcome> done;
     private Timer timeout = () -> {};
-    /** What the client is told if the deadline passes now. */
+    /** The outcome to return if the deadline passes now. */
     private TransactionOutcome atDeadline = new Aborted(Reason.NO_QUORUM);
 
     /** A run that begins with {@link #start}. The transaction must be within its limits. */
