@@ -28,6 +28,7 @@ import io.kadmos.dht.register.transaction.AbandonedTransactions;
 import io.kadmos.dht.register.transaction.LockResolver;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.dht.register.transaction.TransactionQueue;
 import io.kadmos.dht.register.transaction.TransactionRun;
 import io.kadmos.dht.register.upkeep.CorruptionRepair;
 import io.kadmos.dht.register.upkeep.ExpirySweeper;
@@ -63,6 +64,7 @@ final class RegisterParts {
     private final StallMonitor stalls;
     private final PrefixUpkeep prefixes;
     private final LockResolver locks;
+    private final TransactionQueue transactions;
     private final AbandonedTransactions abandoned;
 
     /** Wires the parts; none works before {@link #start}. */
@@ -96,6 +98,7 @@ final class RegisterParts {
         prefixes = new PrefixUpkeep(replica, client, membership::peers, this::ownStorage,
                 Math.clamp(settings.rowCacheBytes() / 16, 1 << 12, 1 << 24));
         locks = new LockResolver(client);
+        transactions = new TransactionQueue(context.loop());
         abandoned = new AbandonedTransactions(replica, client, locks);
         client.handleLocksWith(locks);
         client.acceptEarlyAt(peer -> membership.peer(peer) // both came with version 0.5.0
@@ -159,7 +162,7 @@ final class RegisterParts {
     }
 
     TransactionRun transaction(Transaction transaction, Review review, Call call) {
-        return new TransactionRun(client, locks, transaction, review, call);
+        return new TransactionRun(client, locks, transactions, transaction, review, call);
     }
 
     DownloadRun download(Manifest manifest) {

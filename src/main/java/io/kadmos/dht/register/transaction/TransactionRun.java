@@ -50,6 +50,7 @@ public final class TransactionRun {
 
     private final RegisterClient registers;
     private final LockResolver resolver;
+    private final TransactionQueue queue;
     private final TransactionRecords records;
     private final GatewayContext gateway;
     private final Transaction transaction;
@@ -59,14 +60,16 @@ public final class TransactionRun {
     private final Backoff backoff;
     private @Nullable Consumer<TransactionOutcome> done;
     private Timer timeout = () -> {};
+    private Runnable leaveQueue = () -> {};
     /** The outcome to return if the deadline passes now. */
     private TransactionOutcome atDeadline = new Aborted(Reason.NO_QUORUM);
 
     /** A run that begins with {@link #start}. The transaction must be within its limits. */
-    public TransactionRun(RegisterClient registers, LockResolver resolver, Transaction transaction, Review review,
-            Call call) {
+    public TransactionRun(RegisterClient registers, LockResolver resolver, TransactionQueue queue,
+            Transaction transaction, Review review, Call call) {
         this.registers = registers;
         this.resolver = resolver;
+        this.queue = queue;
         this.records = new TransactionRecords(registers);
         this.gateway = registers.gateway();
         this.transaction = transaction;
@@ -76,11 +79,17 @@ public final class TransactionRun {
         this.backoff = new Backoff(gateway.random());
     }
 
-    /** Starts the first attempt. */
+    /** Starts the first attempt when the earlier transactions of this gateway on its keys have ended. */
     public void start(Consumer<TransactionOutcome> listener) {
         done = listener;
         timeout = deadline.whenPassed(() -> end(atDeadline));
-        new Attempt().create();
+        leaveQueue = queue.enter(transaction.keys(), deadline, this::attempt, () -> end(new Aborted(Reason.CONFLICT)));
+    }
+
+    private void attempt() {
+        if (!isOver()) {
+            new Attempt().create();
+        }
     }
 
     private void end(TransactionOutcome outcome) {
@@ -88,6 +97,7 @@ public final class TransactionRun {
         if (listener != null) {
             done = null;
             timeout.cancel();
+            leaveQueue.run();
             listener.accept(outcome);
         }
     }
@@ -98,11 +108,7 @@ public final class TransactionRun {
 
     private void retry(Reason reason) {
         atDeadline = new Aborted(reason);
-        gateway.loop().schedule(backoff.brief(deadline.remaining()), () -> {
-            if (!isOver()) {
-                new Attempt().create();
-            }
-        });
+        gateway.loop().schedule(backoff.brief(deadline.remaining()), this::attempt);
     }
 
     /** One attempt, with its own record. */
