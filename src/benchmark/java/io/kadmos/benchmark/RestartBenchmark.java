@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +18,10 @@ public final class RestartBenchmark {
 
     private RestartBenchmark() {}
 
-    /** Takes {@code store}, {@code keys}, {@code rate}, {@code connections} and {@code seconds}. */
+    /**
+     * Takes {@code store}, {@code keys}, {@code rate}, {@code connections}, {@code seconds} and {@code rounds}. The
+     * stores take turns on the data that the first one has written, so the oldest version must come first.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path library = Files.createTempFile("slow-disk", ".so");
         try {
@@ -25,24 +29,35 @@ public final class RestartBenchmark {
                     .inheritIO().start().waitFor() != 0) {
                 throw new IOException("slow-disk.c could not be compiled");
             }
-            for (LoadOptions options : LoadOptions.parse(arguments)) {
-                measure(options, library);
-            }
+            measure(LoadOptions.parse(arguments), library);
         } finally {
             Files.delete(library);
         }
     }
 
-    private static void measure(LoadOptions options, Path library) throws IOException, InterruptedException {
-        try (Nodes nodes = Nodes.start(options.store(), NODES, options.java())) {
-            int onAll = options.keys() - options.keys() / MISSED_FRACTION;
-            new BulkWriter(nodes.ports()).putBySlot(0, onAll);
+    private static void measure(List<LoadOptions> stores, Path library) throws IOException, InterruptedException {
+        LoadOptions first = stores.getFirst();
+        try (Nodes nodes = Nodes.start(first.store(), NODES, first.java())) {
+            int missed = first.keys() / MISSED_FRACTION;
+            new BulkWriter(nodes.ports()).putBySlot(missed, first.keys());
             nodes.killLast();
-            new BulkWriter(nodes.ports().subList(0, NODES - 1)).putBySlot(onAll, options.keys());
-            nodes.restartAll((places, node, java) -> Stream.concat(Stream.of("env", "LD_PRELOAD=" + library),
-                    options.store().command(places, node, java).stream()).toList(), options.java());
-            System.out.println(options.name());
-            ScaleBenchmark.print(new Load(nodes.ports(), options).run(Work.MIX, Duration.ofSeconds(options.seconds())));
+            new BulkWriter(nodes.ports().subList(0, NODES - 1)).put(missed, Session::name);
+            for (int round = 0; round < first.rounds(); round++) {
+                for (LoadOptions options : stores) {
+                    restart(nodes, options, library);
+                }
+            }
+        }
+    }
+
+    private static void restart(Nodes nodes, LoadOptions options, Path library)
+            throws IOException, InterruptedException {
+        nodes.restartAll((places, node, java) -> Stream.concat(Stream.of("env", "LD_PRELOAD=" + library),
+                options.store().command(places, node, java).stream()).toList(), options.java());
+        System.out.println(options.name());
+        ScaleBenchmark.print(new Load(nodes.ports(), options).run(Work.MIX, Duration.ofSeconds(options.seconds())));
+        for (int port : nodes.managementPorts()) {
+            System.out.printf("  a node has %.0f keys%n", Metrics.of(port).sum("kadmos_storage_keys"));
         }
     }
 }
