@@ -178,6 +178,20 @@ final class ClientsIT {
     }
 
     @Test
+    void anUpdateFailsAndChangesNothingWhenTheValueIsNotText() throws Exception {
+        byte[] binary = {'1', (byte) 0xff};
+        try (KadmosClient direct = KadmosClient.builder(urls().split(",")).retryFor(TIMEOUT).build()) {
+            direct.put("visits", binary);
+            for (String language : LANGUAGES) {
+                Process process = start("Counter", language, urls(), "binary");
+                assertThat(process.waitFor(TIMEOUT)).isTrue();
+                assertThat(direct.get("visits").orElseThrow().bytes()).as(language).isEqualTo(binary);
+                assertThat(process.exitValue()).as(language).isOne();
+            }
+        }
+    }
+
+    @Test
     void aNodeOfTheLastReleaseServesTheOldOperationsAndIsDetectedForTheNewOnes() throws Exception {
         Tool.Result build = Tool.named("bash").run(".ci/previous-release");
         assertThat(build.status()).as(build.output()).isZero();
