@@ -73,6 +73,11 @@ public final class Row {
         return Optional.ofNullable(record);
     }
 
+    /** Whether the record has the lock of a transaction. */
+    boolean isLocked() {
+        return record != null && record.header().lock() != null;
+    }
+
     /** Whether the copy on the disk is corrupt and has not been replaced yet. */
     public boolean isCorrupt() {
         return corrupt;

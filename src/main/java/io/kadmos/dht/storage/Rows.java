@@ -152,12 +152,12 @@ public final class Rows {
 
     /**
      * Whether a record may be stored without using up the disk's reserve (protocol.md S1). A tombstone always may, and
-     * so may a small value that replaces another value.
+     * so may a small value that replaces another value, and a record that unlocks its key.
      */
     public boolean hasSpaceFor(Row row, StoredRecord record) {
         int bytes = record.body().value().length();
         return record.header().tombstone() || (row.valueBytes() > 0 && bytes <= ALWAYS_REPLACED_BYTES)
-                || bytes < disk.bytesUntilReserve();
+                || (row.isLocked() && record.header().lock() == null) || bytes < disk.bytesUntilReserve();
     }
 
     /** Whether {@link #hasSpaceFor} holds for every record. */

@@ -16,6 +16,7 @@ public final class ManualDisk implements Disk {
     private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
     private final Queue<Runnable> syncing = new ArrayDeque<>();
     private boolean isFull;
+    private long bytesUntilReserve = Long.MAX_VALUE;
     private boolean isBehind;
     private boolean unreadable;
     private char failingTable = Character.MAX_VALUE;
@@ -70,6 +71,16 @@ public final class ManualDisk implements Disk {
     @Override
     public boolean isFull() {
         return isFull;
+    }
+
+    @Override
+    public long bytesUntilReserve() {
+        return bytesUntilReserve;
+    }
+
+    /** Makes the disk report that only its reserve is left. */
+    public void reachReserve() {
+        bytesUntilReserve = 0;
     }
 
     /** Makes the disk report that it is full. */

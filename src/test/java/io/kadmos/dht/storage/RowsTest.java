@@ -22,6 +22,8 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.SlotStates.Loaded;
@@ -34,6 +36,19 @@ class RowsTest extends RowsFixture {
     void anAbsentRowHoldsNothingAndPromisesNothing() {
         assertThat(row().record()).isEmpty();
         assertThat(row().promised(1)).isEqualTo(Ballot.absentIn(1));
+    }
+
+    @Test
+    void hasSpaceAtTheReserveToUnlockAKeyButNotToLockIt() {
+        StoredRecord value = record(1, "v".repeat(10_000));
+        StoredRecord locked = new StoredRecord(value.header().at(ballot(2)).lockedBy(new Version(1, 2), 1),
+                value.body());
+        store(value);
+        disk.reachReserve();
+        assertThat(rows.hasSpaceFor(row(), locked)).isFalse();
+        assertThat(rows.hasSpaceFor(row(), value)).isFalse();
+        store(locked);
+        assertThat(rows.hasSpaceFor(row(), value)).isTrue();
     }
 
     @Test
