@@ -42,6 +42,9 @@ enum Mutant {
     /** A gateway that finds the key absent ignores its own outstanding ACCEPT. */
     OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.write.OwnAcceptOverlookedMutant",
             "register.coordinator.write.Write#decide"),
+    /** A write that has sent an ACCEPT fails its condition while it waits in the queue of its key. */
+    SENT_REFUSED_IN_QUEUE(Shape.QUEUED_AFTER_A_LOCK, "register.coordinator.write.SentRefusedInQueueMutant",
+            "register.coordinator.write.Write#isRefusedBy"),
     /** A replica acknowledges a write that is not durable yet. */
     RESPONSE_BEFORE_DURABLE(Shape.ORDINARY, "storage.ResponseBeforeDurableMutant", "storage.Rows#store"),
     /** A restart loses promises. */

@@ -157,6 +157,7 @@ public enum Shape {
     /** The only member that accepted a write is not among those that respond in its next round. */
     ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
     /** A gateway restarts with its clock set back to an earlier time. */
+    QUEUED_AFTER_A_LOCK(rare("a write that may have been applied has failed", SentCases::queuedAfterALock)),
     CLOCK_SET_BACK(RetryScenarios::clockSetBack),
     /** A process with the cluster secret sends a timestamp a thousand years in the future. */
     READING_FROM_THE_FUTURE(ClockScenarios::readingFromTheFuture),

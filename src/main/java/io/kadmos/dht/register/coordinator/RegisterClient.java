@@ -347,7 +347,7 @@ public final class RegisterClient {
             }
             Objects.requireNonNull(locks).remove(key, lock, priority, deadline, removal -> {
                 if (removal instanceof LockHandler.Ending.Failed(var reason)) {
-                    done.accept(operation.isSent() ? new Ending.Uncertain() : new Ending.NothingDone(reason));
+                    done.accept(Ending.failed(operation, reason));
                 } else {
                     runPastLocks(key, operation, priority, deadline, done);
                 }
@@ -381,9 +381,7 @@ public final class RegisterClient {
                 queues.leave(key, ending);
             }
         });
-        if (!queues.enter(key, deadline, new KeyQueues.Turn(operation, () -> run.start(earlyWrites), done))) {
-            done.accept(new Ending.NothingDone(Reason.OVERLOADED));
-        }
+        queues.enter(key, deadline, new KeyQueues.Turn(operation, () -> run.start(earlyWrites), done));
     }
 
     /**

@@ -33,7 +33,13 @@ public final class KeyQueues {
      *
      * @param done receives the result if the proposal never runs
      */
-    public record Turn(Operation operation, Runnable task, Consumer<Ending> done) {}
+    public record Turn(Operation operation, Runnable task, Consumer<Ending> done) {
+
+        /** An operation that has met a lock enters again, and may have sent an ACCEPT before. */
+        private void fail(Reason reason) {
+            done.accept(Ending.failed(operation, reason));
+        }
+    }
 
     /** A queued proposal. Its timer removes it from the queue at its deadline. */
     private static final class Waiting {
@@ -50,25 +56,26 @@ public final class KeyQueues {
     }
 
     /**
-     * Runs a proposal immediately if the key is idle, and queues it otherwise. Returns false if the queue is full, in
-     * which case no callback is called. If the deadline passes in the queue, the proposal ends as not applied.
+     * Runs a proposal immediately if the key is idle, and queues it otherwise. The proposal fails if the queue is full,
+     * or if the deadline passes in the queue.
      */
-    public boolean enter(Key key, Deadline deadline, Turn turn) {
+    public void enter(Key key, Deadline deadline, Turn turn) {
         Queue<Waiting> line = queues.get(key);
         if (line == null) {
             queues.put(key, new ArrayDeque<>(0));
             turn.task.run();
-            return true;
+            return;
         }
         if (line.size() >= MAX_WAITING) {
-            return false;
+            turn.fail(Reason.OVERLOADED);
+            return;
         }
         Waiting waiting = new Waiting(turn, deadline.loop().uptime());
         waiting.waitLimit = deadline.whenPassed(() -> {
             line.remove(waiting);
-            turn.done.accept(new Ending.NothingDone(Reason.NO_QUORUM));
+            turn.fail(Reason.NO_QUORUM);
         });
-        return line.add(waiting);
+        line.add(waiting);
     }
 
     /** Signals that the running proposal of a key has ended. The next queued proposal runs immediately. */

@@ -93,6 +93,11 @@ public final class ProposalRun {
 
         /** Without a result. The mutation may have been applied, or may be applied later. */
         record Uncertain() implements Ending {}
+
+        /** How an operation ends that cannot continue (protocol.md R13). */
+        static Ending failed(Operation operation, NotApplied.Reason reason) {
+            return operation.isSent() ? new Uncertain() : new NothingDone(reason);
+        }
     }
 
     /**
@@ -193,7 +198,7 @@ public final class ProposalRun {
     }
 
     void abort(NotApplied.Reason reason) {
-        end(operation.isSent() ? new Ending.Uncertain() : new Ending.NothingDone(reason));
+        end(Ending.failed(operation, reason));
     }
 
     /** How long a round waits for the other members after one has refused. */

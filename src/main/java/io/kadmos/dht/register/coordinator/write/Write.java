@@ -190,11 +190,11 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     /**
      * Whether the condition fails for a version that the key had while the write waited. A write that a client may
-     * retry could have been applied earlier, so only a round can decide it.
+     * retry, or that has sent an ACCEPT, could have been applied earlier, so only a round can decide it.
      */
     @Override
     public boolean isRefusedBy(Optional<Version> seen) {
-        return !mutation.op().isKeyed() && !mutation.conditions().hold(seen);
+        return !mutation.op().isKeyed() && !isSent() && !mutation.conditions().hold(seen);
     }
 
     /** The version of the value that the latest round proposed, or that the next one will. */

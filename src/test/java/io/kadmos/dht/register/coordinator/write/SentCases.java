@@ -29,16 +29,24 @@ public final class SentCases {
      * write may still be chosen; empty if the first round sends no ACCEPT.
      */
     public static Optional<Boolean> acceptedByAnother(long seed) {
+        return sentWrite(seed).map(write -> write.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING),
+                ballot(3), TIME) instanceof Decision.Resolution);
+    }
+
+    /**
+     * A write has sent an ACCEPT, has met a lock, and waits in its key's queue again. Returns whether a later version
+     * of the key fails its condition, although that version may follow its own.
+     */
+    public static Optional<Boolean> queuedAfterALock(long seed) {
+        return sentWrite(seed).map(write -> write.isRefusedBy(Optional.of(version(3))));
+    }
+
+    /** A compare-and-set whose first round has sent an ACCEPT; empty if that round sends none. */
+    static Optional<Write> sentWrite(long seed) {
         Conditions ifThere = new Conditions(new Tags.OneOf(Set.of(version(1))), null);
-        Write write = new Write(
-                new Mutation(OpId.once(seed), ifThere, new Effect.Put(body("new"), null)), version(2),
+        Write write = new Write(new Mutation(OpId.once(seed), ifThere, new Effect.Put(body("new"), null)), version(2),
                 Optional.empty());
-        if (!(write.decide(promises(held(record(1, "there")), ReplicaValue.NOTHING), ballot(2),
-                TIME) instanceof Decision.Propose)) {
-            return Optional.empty();
-        }
-        return Optional
-                .of(write.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), ballot(3),
-                        TIME) instanceof Decision.Resolution);
+        Decision first = write.decide(promises(held(record(1, "there")), ReplicaValue.NOTHING), ballot(2), TIME);
+        return first instanceof Decision.Propose ? Optional.of(write) : Optional.empty();
     }
 }
