@@ -36,17 +36,22 @@ import io.kadmos.simulation.runtime.World;
 /**
  * Clients that mix transactions with single reads and writes of a few accounts, which never lose their values. Some
  * transactions also read, write or delete keys of the {@link Workload}, with its TTLs, uploads, retries, listings and
- * subscribers. {@link TransactionHistory} judges what they see.
+ * subscribers. In some runs, a crowd of clients hardly pauses, so that requests wait in the queues of their gateways.
+ * {@link TransactionHistory} judges what they see.
  */
 public final class TransactionClients {
 
     private static final int ACCOUNTS = 4;
     private static final int CLIENTS = 3;
     private static final int REQUESTS = 60;
+    private static final int CROWD = 15;
+    private static final int REQUESTS_OF_A_CROWD = 300;
+    private static final int SEEDS_PER_CROWD = 16;
     /** With its other attempts, a key of the workload stays below the limit of the linearizability checker. */
     private static final int MAX_USES_PER_SHARED_KEY = 20;
     private static final int MAX_RETRIES = 2;
     private static final long LONGEST_THOUGHT_NANOS = 300_000_000L;
+    private static final long LONGEST_PAUSE_OF_A_CROWD_NANOS = 5_000_000L;
 
     private final World world;
     private final Cluster cluster;
@@ -57,6 +62,7 @@ public final class TransactionClients {
     private final Map<Key, Integer> uses = new HashMap<>();
     /** A clock that jumps ahead expires the stored results. */
     private final boolean retries;
+    private final boolean isCrowded;
     private int left;
     private int busyClients;
 
@@ -69,17 +75,18 @@ public final class TransactionClients {
                 .toList();
         this.history = new TransactionHistory(world, cluster, workload, accounts);
         this.retries = !options.has(Fault.HOUR_STEPS) && !options.has(Fault.CLOCK_JUMPS);
-        this.left = random.nextBoolean() ? REQUESTS : 0;
+        this.isCrowded = options.seed() % SEEDS_PER_CROWD == 0;
+        this.left = isCrowded ? REQUESTS_OF_A_CROWD : random.nextBoolean() ? REQUESTS : 0;
     }
 
     /** Makes the clients run whatever the seed is, and for longer. */
     public void insist() {
-        left = 2 * REQUESTS;
+        left = Math.max(left, 2 * REQUESTS);
     }
 
     public void start() {
-        busyClients = CLIENTS;
-        for (int i = 0; i < CLIENTS; i++) {
+        busyClients = isCrowded ? CROWD : CLIENTS;
+        for (int i = 0; i < busyClients; i++) {
             think(this::next);
         }
     }
@@ -97,7 +104,8 @@ public final class TransactionClients {
     }
 
     private void think(Runnable then) {
-        world.scheduler().after(random.nextLong(LONGEST_THOUGHT_NANOS), then);
+        world.scheduler().after(random.nextLong(isCrowded ? LONGEST_PAUSE_OF_A_CROWD_NANOS : LONGEST_THOUGHT_NANOS),
+                then);
     }
 
     private void next() {
@@ -113,7 +121,7 @@ public final class TransactionClients {
             again.run();
         } else if (kind < 2) {
             read(through.get(), drawAccount(), drawTimeout(), _ -> again.run());
-        } else if (kind < 4) {
+        } else if (kind < (isCrowded ? 7 : 4)) {
             write(through.get(), drawAccount(), again);
         } else {
             transact(through.get(), history.begin(drawTransaction()), 0, again);
@@ -243,7 +251,7 @@ public final class TransactionClients {
     }
 
     private Key drawAccount() {
-        return accounts.get(random.nextInt(ACCOUNTS));
+        return accounts.get(random.nextInt(isCrowded ? 1 : ACCOUNTS));
     }
 
     private Optional<Machine> drawMachine() {
