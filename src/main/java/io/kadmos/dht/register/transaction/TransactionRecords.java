@@ -24,7 +24,7 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 /**
  * Reads and writes transaction records, the ordinary registers that decide transactions (protocol.md X2). A record is
  * created as open. One conditional write then either commits it or removes it, which aborts the transaction. All
- * writes work on a full disk. Event loop only.
+ * writes work above the high watermark of a disk. Event loop only.
  */
 record TransactionRecords(RegisterClient registers) {
 
