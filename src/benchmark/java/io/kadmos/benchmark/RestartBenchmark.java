@@ -7,9 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.kadmos.platform.rocksdb.OfflineCompaction;
+
 /**
  * Restarts three nodes on a slow disk after one of them has missed a tenth of the writes, and measures the latency of
- * clients while repair runs. Needs {@code gcc}, which compiles {@code src/benchmark/slow-disk.c}.
+ * clients while repair runs. The tables are compacted first, which spreads the missed rows among the others, as if they
+ * had been missed one by one. Otherwise repair would find them all in a few blocks. Needs {@code gcc}, which compiles
+ * {@code src/benchmark/slow-disk.c}.
  */
 public final class RestartBenchmark {
 
@@ -37,11 +41,16 @@ public final class RestartBenchmark {
 
     private static void measure(List<LoadOptions> stores, Path library) throws IOException, InterruptedException {
         LoadOptions first = stores.getFirst();
-        try (Nodes nodes = Nodes.start(first.store(), NODES, first.java())) {
+        Path directory = Files.createTempDirectory("kadmos-benchmark");
+        try (Nodes nodes = Nodes.start(first.store(), NODES, first.java(), directory)) {
             int missed = first.keys() / MISSED_FRACTION;
             new BulkWriter(nodes.ports()).putBySlot(missed, first.keys());
             nodes.killLast();
             new BulkWriter(nodes.ports().subList(0, NODES - 1)).put(missed, Session::name);
+            nodes.killAll();
+            for (int node = 0; node < NODES; node++) {
+                OfflineCompaction.run(directory.resolve("node-" + node));
+            }
             for (int round = 0; round < first.rounds(); round++) {
                 for (LoadOptions options : stores) {
                     restart(nodes, options, library);
