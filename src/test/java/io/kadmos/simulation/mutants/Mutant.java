@@ -50,7 +50,7 @@ enum Mutant {
     /** A restart loses promises. */
     CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeMetadata#promiseCeiling"),
     /** A corrupt row is treated as never written. */
-    CORRUPTION_READ_AS_ABSENT(Shape.ORDINARY, "storage.CorruptionReadAsAbsentMutant", "storage.Row#corrupt"),
+    CORRUPTION_READ_AS_ABSENT(Shape.ROW_CORRUPT, "storage.CorruptionReadAsAbsentMutant", "storage.Row#corrupt"),
     /** A row whose separate value is missing is treated as never written. */
     MISSING_BODY_IS_ABSENT(Shape.BODY_LOST, "storage.MissingBodyIsAbsentMutant", "storage.BodyTable#content"),
     /** A feature comes on although a peer runs a version without it. */
@@ -67,7 +67,8 @@ enum Mutant {
     /** An absent key counts as accepted at the lowest possible ballot, in every epoch. */
     ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
     /** An expired value is accepted again by a write whose condition failed. */
-    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.coordinator.write.ExpiredKeptMutant",
+    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.CONDITION_ON_AN_EXPIRED_VALUE,
+            "register.coordinator.write.ExpiredKeptMutant",
             "register.coordinator.write.Write#decide"),
     /** A sealed replica serves requests in the epoch whose rows it hands over. */
     SEAL_IGNORED(Shape.ORDINARY, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),

@@ -104,6 +104,7 @@ public enum Shape {
     /** A member has lost a value that only one other member has. */
     BODY_LOST(DiskScenarios::bodyLost),
     /** Two members opt in to large values while the third runs an older version or is down. */
+    ROW_CORRUPT(DiskScenarios::rowCorrupt),
     ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
     /** An upgraded cluster gets a new disk and a new node. */
     NEW_DISKS_AFTER_UPGRADE(UpgradeScenarios::newDisksAfterTheUpgrade),
@@ -168,6 +169,7 @@ public enum Shape {
     /** A clock is hours ahead, and its node sweeps. */
     SWEPT_BY_A_WRONG_CLOCK(LeaseScenarios::sweptByAWrongClock),
     /** A clock is hours behind, and its node receives a write with a TTL. */
+    CONDITION_ON_AN_EXPIRED_VALUE(LeaseScenarios::conditionOnAnExpiredValue),
     LEASED_BY_A_WRONG_CLOCK(LeaseScenarios::leasedByAWrongClock),
     /** All clocks step by hours at the same moment. */
     ALL_CLOCKS_STEP(LeaseScenarios::allClocksStep),

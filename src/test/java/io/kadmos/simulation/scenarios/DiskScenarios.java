@@ -7,6 +7,7 @@ import static io.kadmos.simulation.script.Facts.mayRollBack;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.ReadOutcome;
@@ -41,11 +42,20 @@ public final class DiskScenarios {
 
     /** A member has lost the separate value of a write that only one other member has. */
     public static Ending bodyLost(long seed) {
+        return lostByOneOfTwo(seed, script -> script.machine(1).disk().loseBodies());
+    }
+
+    /** A member has a corrupt row for a write that only one other member has. */
+    public static Ending rowCorrupt(long seed) {
+        return lostByOneOfTwo(seed, script -> script.corrupt(1));
+    }
+
+    private static Ending lostByOneOfTwo(long seed, Consumer<ScriptedScenario> loss) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
             Partition without = script.isolate(2);
             script.put(0, UpgradeScenarios.VALUE);
             script.crash(1);
-            script.machine(1).disk().loseBodies();
+            loss.accept(script);
             script.isolate(0);
             script.heal(without);
             script.boot(1);

@@ -15,11 +15,14 @@ import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.script.Ending;
+import io.kadmos.simulation.script.Fact;
 import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
@@ -41,6 +44,22 @@ public final class LeaseScenarios {
             script.machine(script.nearest().getFirst()).clock().step(Duration.ofHours(3));
             script.pass(SWEPT);
             script.mustRead(script.nearest().getLast(), "held");
+        });
+    }
+
+    /**
+     * A write fails its condition because the value has expired. The clocks of the other nodes are behind, and they
+     * must not return that value afterwards.
+     */
+    public static Ending conditionOnAnExpiredValue(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.machine(0).clock().step(Duration.ofMillis(400));
+            script.lease(1, "held", Duration.ofSeconds(1));
+            script.pass(Duration.ofMillis(700));
+            Conditions exists = new Conditions(new Tags.Any(), null);
+            WriteOutcome outcome = script.reply(script.beginPut(0, "next", exists, Scenario.TIMEOUT).outcome());
+            script.expect(new Fact("the value has expired", _ -> outcome instanceof PreconditionFailed));
+            script.mayOnlyRead(1, "nothing");
         });
     }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.SimulatedNodes;
@@ -95,9 +96,12 @@ public final class ReconfigurationScenarios {
                     RowName row = new RowName(DurableRows.nameOf(script.slot(), Key.of(script.key())));
                     script.put(0, "hello");
                     script.machine(late).disk().wear(row);
+                    script.slowDisk(joiner, Duration.ofMillis(200));
                     script.boot(joiner);
                     script.within(Duration.ofSeconds(20), hasWritten(joiner));
                     script.machine(joiner).disk().wear(row);
+                    missWrite(script, late);
+                    script.goodDisk(joiner);
                     script.within(Duration.ofSeconds(5), hasBegun(2));
                     script.boot(4);
                     script.drain(late);
@@ -106,6 +110,17 @@ public final class ReconfigurationScenarios {
                     script.pass(Duration.ofSeconds(20));
                     script.mustRead(joiner, "hello");
                 });
+    }
+
+    /** A replica that equals its sources would finish a state transfer without reading its own rows. */
+    private static void missWrite(ScriptedScenario script, int member) {
+        Duration timeout = Duration.ofMillis(50);
+        int through = (member + 1) % COPIES;
+        Partition link = script.cut((from, to) -> isPair(from, to, through, member));
+        ScriptedScenario.Writing writing = script.beginPut(through, "hello", Conditions.NONE, timeout);
+        script.pass(timeout);
+        script.expect(writing.isAcknowledged());
+        script.heal(link);
     }
 
     private static boolean isPair(int from, int to, int a, int b) {

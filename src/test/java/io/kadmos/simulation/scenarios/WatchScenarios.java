@@ -37,7 +37,7 @@ public final class WatchScenarios {
             RecordingSubscriber first = new RecordingSubscriber();
             WatchHandle watching = watch(script, 0, WatchHandle.NOW, first);
             script.slowNetwork(SLOW);
-            Writing writing = script.beginPut(1, "late");
+            Writing writing = script.beginPut(1, "late".repeat(250)); // too large for an early ACCEPT
             script.pass(SLOW.dividedBy(10)); // PREPARE is in flight
             script.freeze(1);
             script.fastNetwork();
