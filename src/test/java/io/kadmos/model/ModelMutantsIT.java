@@ -31,8 +31,8 @@ final class ModelMutantsIT {
             service.policy.Policy$History#maxBytes   | 79    | a history shrinks to its size
             dht.register.Written#replicas            | 18    | only changes are logged as applied
             service.policy.TransactionReview#review  | 1     | a value expires only as its writer or the present policy
-            service.value.Lease#isOn                 | 0     | a lease ends with its lock
-            service.api.WriteOptions#keepsExpiry     | 0     | a value expires only as its writer or the present policy
+            service.value.Lease#isOn                 | 60    | a lease ends with its lock
+            service.api.WriteOptions#keepsExpiry     | 5     | a value expires only as its writer or the present policy
             """)
     void findsAMutant(String method, String seed, String rule, @TempDir Path classes) throws Exception {
         MutantLoader.write("io.kadmos." + method, Mutations.class, classes);
