@@ -115,7 +115,7 @@ final class LockCommand implements Action {
         AtomicBoolean hasWaited = new AtomicBoolean();
         Lease lease = Lease.acquire(options.connect(terminal), key, ttl, deadline, () -> {
             if (!hasWaited.getAndSet(true)) {
-                terminal.report("Waiting for the lock " + key);
+                terminal.report("Waiting for the lock " + key + ", which is taken while that key has a value");
             }
         }).orElseThrow(() -> new Failure(Failure.CONDITION_FAILED, "another client holds the lock " + key));
         synchronized (this) {
