@@ -104,8 +104,7 @@ public enum Shape {
     /** A member has lost a value that only one other member has. */
     BODY_LOST(DiskScenarios::bodyLost),
     /** Two members opt in to large values while the third runs an older version or is down. */
-    ROW_CORRUPT(DiskScenarios::rowCorrupt),
-    ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
+    ROW_CORRUPT(DiskScenarios::rowCorrupt), ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
     /** An upgraded cluster gets a new disk and a new node. */
     NEW_DISKS_AFTER_UPGRADE(UpgradeScenarios::newDisksAfterTheUpgrade),
     /** Members forget a decision in a crash. */
@@ -158,8 +157,9 @@ public enum Shape {
     /** The only member that accepted a write is not among those that respond in its next round. */
     ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
     /** A gateway restarts with its clock set back to an earlier time. */
-    QUEUED_AFTER_A_LOCK(rare("a write that may have been applied has failed", SentCases::queuedAfterALock)),
-    CLOCK_SET_BACK(RetryScenarios::clockSetBack),
+    QUEUED_AFTER_A_LOCK(
+            rare("a write that may have been applied has failed", SentCases::queuedAfterALock)), CLOCK_SET_BACK(
+                    RetryScenarios::clockSetBack),
     /** A process with the cluster secret sends a timestamp a thousand years in the future. */
     READING_FROM_THE_FUTURE(ClockScenarios::readingFromTheFuture),
     /** A node joins a cluster whose clocks were years ahead and have been corrected. */
@@ -169,8 +169,8 @@ public enum Shape {
     /** A clock is hours ahead, and its node sweeps. */
     SWEPT_BY_A_WRONG_CLOCK(LeaseScenarios::sweptByAWrongClock),
     /** A clock is hours behind, and its node receives a write with a TTL. */
-    CONDITION_ON_AN_EXPIRED_VALUE(LeaseScenarios::conditionOnAnExpiredValue),
-    LEASED_BY_A_WRONG_CLOCK(LeaseScenarios::leasedByAWrongClock),
+    CONDITION_ON_AN_EXPIRED_VALUE(LeaseScenarios::conditionOnAnExpiredValue), LEASED_BY_A_WRONG_CLOCK(
+            LeaseScenarios::leasedByAWrongClock),
     /** All clocks step by hours at the same moment. */
     ALL_CLOCKS_STEP(LeaseScenarios::allClocksStep),
     /** A promise is forgotten in a restart while two gateways write. */
