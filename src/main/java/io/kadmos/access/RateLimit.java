@@ -20,11 +20,18 @@ public final class RateLimit {
         return requestsPerSecond > 0;
     }
 
-    /** Counts a request. @throws Problem if it is one too many; the client has its whole share again after a second */
+    /** Counts a request. @throws Problem if it is one too many */
     public void count(ClientNetwork client) {
         if (isOn() && !limiter.admits(client)) {
             throw new Problem(Kind.RATE_LIMITED, "this node accepts at most " + requestsPerSecond + " requests per"
                     + " second from one address").withHeader("Retry-After", "1").with("retryable", true);
+        }
+    }
+
+    /** Counts the further keys of an admitted transaction, which could never run if they all had to fit at once. */
+    public void charge(ClientNetwork client, int keys) {
+        if (isOn()) {
+            limiter.charge(client, keys);
         }
     }
 }

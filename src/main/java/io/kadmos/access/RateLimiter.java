@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe; threads contend only for the same client. Clients are kept in two generations of at most
  * {@value #MAX_CLIENTS} each. When the young generation is full, it replaces the old one, which drops the least
- * recently active clients. A dropped client gets a full bucket, which it would have after a second anyway.
+ * recently active clients. A dropped client gets a full bucket, which it would soon have anyway.
  */
 final class RateLimiter {
 
@@ -39,12 +39,18 @@ final class RateLimiter {
         this.nanoClock = nanoClock;
     }
 
-    /** Whether the client may make one more request now. After a refusal it may again within a second. */
+    /** Whether the client may make one more request now. Without a debt, it may again within a second. */
     boolean admits(ClientNetwork client) {
         long now = nanoClock.getAsLong();
         long before = usedUntil(client, now)
                 .getAndUpdate(until -> hasShare(until, now) ? later(until, now) + nanosPerRequest : until);
         return hasShare(before, now);
+    }
+
+    /** Counts requests that cannot be refused. What exceeds the client's bucket is a debt that delays later ones. */
+    void charge(ClientNetwork client, int requests) {
+        long now = nanoClock.getAsLong();
+        usedUntil(client, now).updateAndGet(until -> later(until, now) + requests * nanosPerRequest);
     }
 
     /** The number of clients that are kept. */

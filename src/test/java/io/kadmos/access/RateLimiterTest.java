@@ -54,6 +54,17 @@ final class RateLimiterTest {
     }
 
     @Test
+    void refusesAClientUntilItsDebtIsPaid() {
+        RateLimiter limiter = limiter(10);
+        limiter.charge(CLIENT, 30);
+
+        pass(Duration.ofSeconds(2));
+        assertThat(limiter.admits(CLIENT)).isFalse();
+        pass(Duration.ofMillis(100));
+        assertThat(limiter.admits(CLIENT)).isTrue();
+    }
+
+    @Test
     void savesNoMoreThanASecondsWorth() {
         RateLimiter limiter = limiter(5);
         admitted(limiter, 5);

@@ -55,6 +55,14 @@ final class RateLimitIT {
     }
 
     @Test
+    void runsATransactionWithMoreKeysThanTheLimit() throws InterruptedException {
+        Thread.sleep(1_000);
+        HttpResponse<String> reply = gateway.send("POST", "/txn", "{\"then\":[{\"get\":\"a\"},{\"get\":\"b\"}]}");
+        Thread.sleep(1_000); // the other tests expect no debt
+        assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
+    }
+
+    @Test
     void letsAClientInAgain() throws InterruptedException {
         limited(() -> gateway.get("/kv/absent"));
         Thread.sleep(1_000);
