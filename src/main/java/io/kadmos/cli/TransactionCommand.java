@@ -32,7 +32,13 @@ final class TransactionCommand implements Action {
     public void run(Terminal terminal) {
         byte[] transaction = read(terminal);
         TransactionResponse response = TransactionResponse.ofWriting(options.connect(terminal), transaction);
-        terminal.print(response.body().toString());
+        try {
+            terminal.print(response.body().toString());
+            terminal.flush();
+        } catch (Failure failure) { // a second command would apply the transaction again
+            throw new Failure(failure.getMessage() + "; the list \"" + (response.failed().isEmpty() ? "then" : "else")
+                    + "\" has run");
+        }
         if (!response.failed().isEmpty()) {
             throw new Failure(Failure.CONDITION_FAILED, response.describeFailed());
         }

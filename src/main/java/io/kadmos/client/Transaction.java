@@ -6,7 +6,6 @@ import java.util.stream.IntStream;
 
 import io.kadmos.client.Operation.Result;
 import io.kadmos.client.internal.ClientFailure;
-import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.TransactionResponse;
@@ -26,14 +25,11 @@ final class Transaction {
         operations.forEach(operation -> operation.condition().ifPresent(conditions::add));
         byte[] body = Request.utf8(new Json().put("if", conditions)
                 .put("then", operations.stream().map(Operation::unconditionalLine).toList()).toString());
-        Deadline window = nodes.deadlineAfter(Nodes.RETRY_WINDOW);
         TransactionResponse response = operations.stream().anyMatch(Operation::isWrite)
                 ? TransactionResponse.ofWriting(nodes, body)
                 : TransactionResponse.ofReading(nodes, body);
         if (!response.failed().isEmpty()) {
-            ClientFailure failure = new ClientFailure(412, "/problems/precondition-failed", response.describeFailed());
-            // After the window, a retry can fail because of its own first attempt.
-            throw window.hasPassed() ? failure.withUnknownOutcome() : failure;
+            throw new ClientFailure(412, "/problems/precondition-failed", response.describeFailed());
         }
         List<Json> results = response.results();
         return IntStream.range(0, operations.size()).mapToObj(i -> result(operations.get(i), results.get(i))).toList();

@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +74,19 @@ final class TransactionCommandIT {
             assertThat(run.succeeded()).contains("\"status\":201");
             assertThat(run.err()).contains("retrying");
         }
+    }
+
+    @Test
+    void saysThatTheTransactionHasRunWhenItsResultCannotBeWritten() throws IOException {
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        byte[] input = "{\"then\":[{\"delete\":\"unseen\"}]}".getBytes(UTF_8);
+        int exitCode = Cli.run(List.of("txn"),
+                new Terminal(new ByteArrayInputStream(input), closed, err, Map.of("KADMOS_URL", url), false));
+
+        assertThat(exitCode).isEqualTo(Failure.FAILED);
+        assertThat(err.toString(UTF_8)).contains("cannot write to standard output", "\"then\" has run");
     }
 
     @Test

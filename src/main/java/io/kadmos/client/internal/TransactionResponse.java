@@ -11,7 +11,12 @@ public record TransactionResponse(Json body) {
 
     /** Sends a transaction that takes effect at most once. A failed condition is no failure. */
     public static TransactionResponse ofWriting(Nodes nodes, byte[] transaction) {
-        return nodes.send(request(transaction).idempotent(), TransactionResponse::read);
+        Deadline window = nodes.deadlineAfter(Nodes.RETRY_WINDOW);
+        TransactionResponse response = nodes.send(request(transaction).idempotent(), TransactionResponse::read);
+        if (window.hasPassed() && !response.failed().isEmpty()) { // perhaps because of its own first attempt
+            throw new ClientFailure("after a long delay, " + response.describeFailed()).withUnknownOutcome();
+        }
+        return response;
     }
 
     /** Sends a transaction that has only gets, so that its outcome is never unknown. */
