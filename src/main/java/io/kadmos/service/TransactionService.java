@@ -50,9 +50,9 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
             return new Reserved<>(new Committed(List.of(), List.of(), false), () -> {});
         }
         // Gets alone are safe to repeat, and a client that may only read must not be able to store their result.
-        boolean writes = !requested.steps().allMatch(Step.Get.class::isInstance);
         Transaction transaction = new Transaction(requested.comparisons(), requested.then(), requested.otherwise(),
-                idempotencyKey.filter(_ -> writes).map(given -> retryId(given, requested)).orElse(null));
+                idempotencyKey.filter(_ -> writes(requested)).map(given -> retryId(given, requested))
+                        .orElse(null));
         long gets = transaction.steps().filter(Step.Get.class::isInstance).count();
         Reserved<Boolean> memory = admission.single().hold(true,
                 (int) Math.min(gets * Transaction.MAX_VALUE_BYTES, Transaction.MAX_BYTES));
@@ -66,6 +66,10 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                 memory.close();
             }
         }
+    }
+
+    private static boolean writes(Transaction transaction) {
+        return !transaction.steps().allMatch(Step.Get.class::isInstance);
     }
 
     /** The ID covers the keys, so that a client of other keys can neither receive the result nor be skipped for it. */
@@ -172,7 +176,7 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                     .blame(bytes > Transaction.MAX_VALUE_BYTES ? valueTooLarge(bytes) : tooLarge());
             case TransactionOutcome.Unknown() -> new Problem(Kind.OUTCOME_UNKNOWN, "the commit was not confirmed by a"
                     + " majority in time; the transaction takes effect completely or not at all")
-                    .with("retryable", transaction.retry() != null);
+                    .with("retryable", transaction.retry() != null || !writes(transaction));
             case Committed _ -> throw new IllegalArgumentException("the transaction has committed");
         };
     }
