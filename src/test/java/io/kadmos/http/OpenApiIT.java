@@ -89,6 +89,7 @@ final class OpenApiIT {
             Call.post("/txn", "", "{\"iff\":[]}", 400),
             Call.post("/txn", "", "{\"then\":[{\"put\":\"u\",\"text\":\"1\",\"ttl\":\"keep\"}]}", 409),
             Call.post("/txn", "", " ".repeat(5 << 20), 413),
+            Call.post("/txn", "", "{}", 415).with("Content-Encoding: gzip"),
             Call.get(KEYS, "?delimiter=/", 200),
             Call.get(KEYS, "?limit=0", 400),
             Call.get(KEYS, "?follow&since=" + LONG_AGO, 410),
