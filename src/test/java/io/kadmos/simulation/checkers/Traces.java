@@ -1,8 +1,11 @@
 package io.kadmos.simulation.checkers;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BinaryOperator;
 
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
@@ -24,8 +27,15 @@ public final class Traces {
 
     private final Map<OpId, Long> places = new HashMap<>();
     private final Map<Version, Integer> writers = new HashMap<>();
-    private final Map<Integer, Ballot> highestBallots = new HashMap<>();
+    private final Map<Version, Position> positions = new HashMap<>();
     private final boolean complete;
+
+    /** The place of a write in the history of a record, where the newest write has the age 0. */
+    private record Position(Ballot ballot, int age) {
+
+        static final Comparator<Position> ORDER = Comparator.comparing(Position::ballot)
+                .thenComparing(Position::age, Comparator.reverseOrder());
+    }
 
     private Traces(boolean complete) {
         this.complete = complete;
@@ -47,11 +57,14 @@ public final class Traces {
         if (!newest.isEmpty()) {
             places.put(newest.getFirst().op(), record.header().history().chainCount());
         }
+        for (int age = 0; age < newest.size(); age++) {
+            positions.merge(newest.get(age).version(), new Position(record.accepted(), age),
+                    BinaryOperator.maxBy(Position.ORDER));
+        }
         if (!record.header().tombstone()) {
             Values.attemptOf(record.body()).ifPresent(attempt -> {
                 writers.put(record.header().version(), attempt);
                 places.put(ofTransaction(attempt), record.header().history().chainCount());
-                highestBallots.merge(attempt, record.accepted(), Ballot::max);
             });
         }
     }
@@ -61,9 +74,14 @@ public final class Traces {
         return new OpId(TRANSACTION, attempt);
     }
 
-    /** The values that reached a disk. The chosen ones are in order, because no ballot returns to an older one. */
+    /**
+     * The values that reached a disk. The chosen ones are in order, by the highest ballot whose history has them. A
+     * value's own ballots would not do: it may be chosen only through its successor, after a minority has accepted its
+     * predecessor again.
+     */
     public List<Integer> values() {
-        return highestBallots.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
+        return positions.entrySet().stream().sorted(Map.Entry.comparingByValue(Position.ORDER.reversed()))
+                .map(each -> writers.get(each.getKey())).filter(Objects::nonNull).distinct().toList().reversed();
     }
 
     /** Whether an attempt may have happened at all. */
