@@ -103,8 +103,10 @@ public enum Shape {
     REPLACED_BY_A_COPY(DiskScenarios::replacedByACopyWhileCutOff),
     /** A member has lost a value that only one other member has. */
     BODY_LOST(DiskScenarios::bodyLost),
+    /** One of the two members that have a write finds its row corrupt. */
+    ROW_CORRUPT(DiskScenarios::rowCorrupt),
     /** Two members opt in to large values while the third runs an older version or is down. */
-    ROW_CORRUPT(DiskScenarios::rowCorrupt), ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
+    ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
     /** An upgraded cluster gets a new disk and a new node. */
     NEW_DISKS_AFTER_UPGRADE(UpgradeScenarios::newDisksAfterTheUpgrade),
     /** Members forget a decision in a crash. */
@@ -156,10 +158,10 @@ public enum Shape {
     APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", IdempotencyRecordCases::appliedBetweenTwoRounds)),
     /** The only member that accepted a write is not among those that respond in its next round. */
     ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
+    /** A write that has sent an ACCEPT meets a lock, and is queued again. */
+    QUEUED_AFTER_A_LOCK(rare("a write that may have been applied has failed", SentCases::queuedAfterALock)),
     /** A gateway restarts with its clock set back to an earlier time. */
-    QUEUED_AFTER_A_LOCK(
-            rare("a write that may have been applied has failed", SentCases::queuedAfterALock)), CLOCK_SET_BACK(
-                    RetryScenarios::clockSetBack),
+    CLOCK_SET_BACK(RetryScenarios::clockSetBack),
     /** A process with the cluster secret sends a timestamp a thousand years in the future. */
     READING_FROM_THE_FUTURE(ClockScenarios::readingFromTheFuture),
     /** A node joins a cluster whose clocks were years ahead and have been corrected. */
@@ -168,9 +170,10 @@ public enum Shape {
     NODE_YEARS_AHEAD(ClockScenarios::nodeYearsAhead),
     /** A clock is hours ahead, and its node sweeps. */
     SWEPT_BY_A_WRONG_CLOCK(LeaseScenarios::sweptByAWrongClock),
+    /** A condition fails because a value has expired by the clock of one node only. */
+    CONDITION_ON_AN_EXPIRED_VALUE(LeaseScenarios::conditionOnAnExpiredValue),
     /** A clock is hours behind, and its node receives a write with a TTL. */
-    CONDITION_ON_AN_EXPIRED_VALUE(LeaseScenarios::conditionOnAnExpiredValue), LEASED_BY_A_WRONG_CLOCK(
-            LeaseScenarios::leasedByAWrongClock),
+    LEASED_BY_A_WRONG_CLOCK(LeaseScenarios::leasedByAWrongClock),
     /** All clocks step by hours at the same moment. */
     ALL_CLOCKS_STEP(LeaseScenarios::allClocksStep),
     /** A promise is forgotten in a restart while two gateways write. */
