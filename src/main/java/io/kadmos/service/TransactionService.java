@@ -168,7 +168,7 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                 : new KeyAudit.Changed(new Written(applied, 1, 1));
     }
 
-    private static Problem problem(TransactionOutcome outcome, Transaction transaction) {
+    static Problem problem(TransactionOutcome outcome, Transaction transaction) {
         return switch (outcome) {
             case TransactionOutcome.Rejected(var reason) -> ((TransactionCalls.Refusal) reason).problem();
             case TransactionOutcome.Aborted(var reason) -> Outcomes.notApplied(reason);
