@@ -41,16 +41,18 @@ final class RateLimiter {
 
     /** Whether the client may make one more request now. Without a debt, it may again within a second. */
     boolean admits(ClientNetwork client) {
-        long now = nanoClock.getAsLong();
-        long before = usedUntil(client, now)
-                .getAndUpdate(until -> hasShare(until, now) ? later(until, now) + nanosPerRequest : until);
-        return hasShare(before, now);
+        return admit(client, 1).isZero();
     }
 
-    /** Counts requests that cannot be refused. What exceeds the client's bucket is a debt that delays later ones. */
-    void charge(ClientNetwork client, int requests) {
+    /**
+     * Counts the requests and returns zero, or else returns the time until the bucket has a token again. One token
+     * admits any number of requests, and the excess is a debt that delays later ones.
+     */
+    Duration admit(ClientNetwork client, int requests) {
         long now = nanoClock.getAsLong();
-        usedUntil(client, now).updateAndGet(until -> later(until, now) + requests * nanosPerRequest);
+        long before = usedUntil(client, now).getAndUpdate(
+                until -> waitNanos(until, now) == 0 ? later(until, now) + requests * nanosPerRequest : until);
+        return Duration.ofNanos(waitNanos(before, now));
     }
 
     /** The number of clients that are kept. */
@@ -59,8 +61,8 @@ final class RateLimiter {
         return now.young().size() + now.old().size();
     }
 
-    private boolean hasShare(long until, long now) {
-        return later(until, now) - now <= BURST_NANOS - nanosPerRequest;
+    private long waitNanos(long until, long now) {
+        return Math.max(0, until - now - (BURST_NANOS - nanosPerRequest));
     }
 
     /** The clock has an arbitrary origin and may overflow, so only differences count. */

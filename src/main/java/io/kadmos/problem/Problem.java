@@ -192,7 +192,7 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/rate-limited}. */
         RATE_LIMITED(429, "rate-limited", "Too many requests", """
                 The client address exceeded the node's rate limit. Each operation in a batch counts as one
-                request.""", """
+                request. The same limit applies separately to the keys in transactions.""", """
                 Wait for the time in `Retry-After`, then retry at a lower rate."""),
         /** {@code /problems/headers-too-large}. */
         HEADERS_TOO_LARGE(431, "headers-too-large", "Request headers too large", """

@@ -54,12 +54,13 @@ final class RateLimiterTest {
     }
 
     @Test
-    void refusesAClientUntilItsDebtIsPaid() {
+    void returnsTheTimeUntilADebtIsPaid() {
         RateLimiter limiter = limiter(10);
-        limiter.charge(CLIENT, 30);
+        assertThat(limiter.admit(CLIENT, 30)).isZero();
+        assertThat(limiter.admit(CLIENT, 30)).hasMillis(2_100);
 
         pass(Duration.ofSeconds(2));
-        assertThat(limiter.admits(CLIENT)).isFalse();
+        assertThat(limiter.admit(CLIENT, 1)).hasMillis(100);
         pass(Duration.ofMillis(100));
         assertThat(limiter.admits(CLIENT)).isTrue();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,7 @@ final class RateLimitIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start("--kadmos.http.rate-limit=1");
+        gateway = RunningGateway.start("--kadmos.http.rate-limit=1", "--kadmos.http.request-deadline=20s");
     }
 
     @AfterAll
@@ -55,11 +57,21 @@ final class RateLimitIT {
     }
 
     @Test
-    void runsATransactionWithMoreKeysThanTheLimit() throws InterruptedException {
+    void aTransactionWithMoreKeysThanTheLimitRunsAndDelaysOnlyTransactions() throws InterruptedException {
+        String transaction = IntStream.range(0, 128).mapToObj(i -> "{\"get\":\"" + i + "\"}")
+                .collect(Collectors.joining(",", "{\"then\":[", "]}"));
         Thread.sleep(1_000);
-        HttpResponse<String> reply = gateway.send("POST", "/txn", "{\"then\":[{\"get\":\"a\"},{\"get\":\"b\"}]}");
-        Thread.sleep(1_000); // the other tests expect no debt
-        assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
+        HttpResponse<String> first = gateway.send("POST", "/txn", transaction);
+        assertThat(first.statusCode()).as(first.body()).isEqualTo(200);
+
+        Thread.sleep(1_000);
+        assertThat(gateway.get("/kv/absent").statusCode()).isEqualTo(404);
+
+        Thread.sleep(1_000);
+        HttpResponse<String> second = gateway.send("POST", "/txn", transaction);
+        assertThat(second.body()).contains("/problems/rate-limited", "keys in transactions",
+                "\"outcome\":\"not-applied\"");
+        assertThat(second.headers().firstValueAsLong("Retry-After").orElseThrow()).isBetween(2L, 126L);
     }
 
     @Test

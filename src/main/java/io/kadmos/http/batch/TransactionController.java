@@ -58,7 +58,7 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
         Optional<String> idempotencyKey = RequestHeaders.idempotencyKey(request);
         try (Reserved<Bytes> body = read(request)) {
             Transaction transaction = TransactionParser.parse(json, batch.parser(), body.get());
-            batch.rate().charge(ClientNetwork.of(request.getRemoteAddr()), Math.max(0, transaction.keys().size() - 1));
+            batch.rate().countTransaction(ClientNetwork.of(request.getRemoteAddr()), transaction.keys().size());
             try (Reserved<Committed> committed = service.run(exchange.requester(), transaction, idempotencyKey)) {
                 respond(committed.get(), exchange.response());
             }
