@@ -65,6 +65,7 @@ final class FullDiskIT {
             node.await("\"status\":\"UP\"");
             readBack(node);
             assertThat(node.output()).doesNotContainIgnoringCase("empty");
+            transactionsDeleteButDoNotGrow(node);
         }
     }
 
@@ -78,6 +79,27 @@ final class FullDiskIT {
         Files.delete(neighbour);
         node.awaitReady();
         putUntil(node, 201);
+    }
+
+    private void transactionsDeleteButDoNotGrow(ProcessNode node) throws Exception {
+        String key = acknowledged.iterator().next();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        int status = 0;
+        while (status != 507) { // a compaction may free space after a fill
+            assertThat(System.nanoTime()).as("no transaction gets 507").isLessThan(deadline);
+            fill(node);
+            String name = "small-" + names.incrementAndGet();
+            status = transact(node, "{'put':'" + name + "','text':''}");
+            assertThat(status).isIn(200, 503, 507);
+            assertThat(status != 507 || node.get(name).statusCode() == 404).as("not applied").isTrue();
+        }
+
+        assertThat(transact(node, "{'delete':'" + key + "'},{'delete':'absent'}")).isEqualTo(200);
+        assertThat(node.get(key).statusCode()).isEqualTo(404);
+    }
+
+    private static int transact(ProcessNode node, String operations) throws Exception {
+        return node.post("/txn", ("{'then':[" + operations + "]}").replace('\'', '"')).statusCode();
     }
 
     private void fill(ProcessNode node) throws Exception {
