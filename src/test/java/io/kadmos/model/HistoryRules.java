@@ -2,7 +2,7 @@ package io.kadmos.model;
 
 import static io.kadmos.model.Violation.require;
 
-import java.util.Map;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.regex.Pattern;
 
@@ -41,11 +41,11 @@ final class HistoryRules {
                 change + " by " + exchange.request + " with " + keys.keySet());
     }
 
-    /** The node itself deletes only copies that are not the newest of their key. */
+    /** The node itself deletes only copies that are older than their key's last earlier value. */
     static void checkTrim(Change change, NavigableMap<String, Value> keys, PolicyFile policies) {
         String key = change.key();
         require(change.after() == null && COPY.matcher(key).matches()
-                && (change.before() == null || !isNewest(key, keys)),
+                && (change.before() == null || !mustStay(key, keys, policies)),
                 "the limit of a history deletes only older copies",
                 change + " under " + policies);
     }
@@ -57,22 +57,31 @@ final class HistoryRules {
                 && exchange.policies.getFirst().of(exchange.request.key()).type() == Mode.HISTORY;
     }
 
-    /** Exception: the newest copy of each key stays. */
+    /** Exception: the last earlier value of each key stays. */
     static boolean isWithinSize(NavigableMap<String, Value> keys, PolicyFile policies) {
         long size = policies.of(PolicyFile.ARCHIVE).size();
-        return size == 0 || Value.usage(keys, PolicyFile.ARCHIVE) <= Math.max(size, newestBytes(keys));
+        return size == 0 || Value.usage(keys, PolicyFile.ARCHIVE) <= Math.max(size, stayingBytes(keys, policies));
     }
 
-    private static long newestBytes(NavigableMap<String, Value> keys) {
+    private static long stayingBytes(NavigableMap<String, Value> keys, PolicyFile policies) {
         return Exchange.inside(keys, PolicyFile.ARCHIVE).entrySet().stream()
-                .filter(each -> !COPY.matcher(each.getKey()).matches() || isNewest(each.getKey(), keys))
+                .filter(each -> !COPY.matcher(each.getKey()).matches() || mustStay(each.getKey(), keys, policies))
                 .mapToLong(each -> Value.size(each.getKey(), each.getValue())).sum();
     }
 
-    private static boolean isNewest(String copy, NavigableMap<String, Value> keys) {
-        int end = copy.lastIndexOf('/') + 1;
-        return Exchange.inside(keys, copy.substring(0, end)).entrySet().stream().map(Map.Entry::getKey)
-                .noneMatch(other -> other.compareTo(copy) > 0 && other.indexOf('/', end) < 0
-                        && COPY.matcher(other).matches());
+    private static boolean mustStay(String copy, NavigableMap<String, Value> keys, PolicyFile policies) {
+        String folder = copy.substring(0, copy.lastIndexOf('/') + 1);
+        List<String> later = Exchange.inside(keys, folder).keySet().stream().filter(other -> other.compareTo(copy) > 0
+                && other.indexOf('/', folder.length()) < 0 && COPY.matcher(other).matches()).toList();
+        return later.isEmpty() || (later.size() == 1 && mayBeCurrent(later.getFirst(), keys, policies));
+    }
+
+    /** A folder whose name has a hash does not reveal its key. */
+    private static boolean mayBeCurrent(String copy, NavigableMap<String, Value> keys, PolicyFile policies) {
+        String name = copy.substring(PolicyFile.ARCHIVE.length(), copy.lastIndexOf('/'));
+        return name.contains("~") || keys.entrySet().stream()
+                .anyMatch(each -> policies.of(each.getKey()).type() == Mode.HISTORY
+                        && each.getKey().equals(policies.of(each.getKey()).prefix() + name)
+                        && copy.endsWith(each.getValue().version()));
     }
 }

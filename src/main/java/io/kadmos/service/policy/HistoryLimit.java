@@ -2,6 +2,7 @@ package io.kadmos.service.policy;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ final class HistoryLimit {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private final KeyOperations store;
-    private final Map<Policy.History, State> states = new ConcurrentHashMap<>();
+    private final Map<Policy, State> states = new ConcurrentHashMap<>();
 
     private static final class State {
 
@@ -40,13 +41,14 @@ final class HistoryLimit {
         this.store = store;
     }
 
-    /** Called after a write, whose outcome it must not change. */
-    void enforce(Policy.History history) {
+    /** Called after a write under a policy with a history. It must not change the outcome of the write. */
+    void enforce(Policy policy) {
+        Policy.History history = Objects.requireNonNull(policy.history());
         if (history.maxBytes() == 0) {
             return;
         }
         try {
-            Thread awaited = check(history, used(history), 1);
+            Thread awaited = check(policy, used(history), 1);
             if (awaited != null) {
                 var _ = awaited.join(MAX_WAIT);
             }
@@ -62,8 +64,9 @@ final class HistoryLimit {
     }
 
     /** Starts a trim if one is due. Returns the trim for which a writer must wait, if there is one. */
-    private synchronized @Nullable Thread check(Policy.History history, long used, int newWrites) {
-        State state = states.computeIfAbsent(history, _ -> new State());
+    private synchronized @Nullable Thread check(Policy policy, long used, int newWrites) {
+        Policy.History history = Objects.requireNonNull(policy.history());
+        State state = states.computeIfAbsent(policy, _ -> new State());
         state.writes += newWrites;
         long floor = state.last.undeletableBytes();
         boolean mayHelp = floor <= history.maxBytes() || used > SLACK * (double) floor
@@ -71,23 +74,24 @@ final class HistoryLimit {
         if (state.trim == null && state.writes > 0 && used > history.maxBytes() && mayHelp) {
             state.writes = 0;
             state.trim = Thread.ofVirtual().name("history-trim").inheritInheritableThreadLocals(false)
-                    .start(() -> trim(history, state));
+                    .start(() -> trim(policy, state));
         }
         return used > SLACK * (double) history.maxBytes() ? state.trim : null;
     }
 
-    private void trim(Policy.History history, State state) {
+    private void trim(Policy policy, State state) {
+        Policy.History history = Objects.requireNonNull(policy.history());
         HistoryTrim.Result result = HistoryTrim.Result.NONE;
         try {
             try {
-                result = new HistoryTrim(store, history).run();
+                result = new HistoryTrim(store, policy).run();
             } finally {
                 synchronized (this) {
                     state.trim = null;
                     state.last = result;
                 }
             }
-            var _ = check(history, used(history), 0);
+            var _ = check(policy, used(history), 0);
         } catch (Problem problem) {
             LOG.warn("cannot shrink the history {} to its max-size; the next write tries again: {}", history.prefix(),
                     problem.getMessage());

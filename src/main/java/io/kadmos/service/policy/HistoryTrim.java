@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
+import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.PrefixUsage;
@@ -32,8 +33,9 @@ import io.kadmos.service.store.Write;
 
 /**
  * Shrinks a history once, to 90% of its size. Deleting the oldest copy of the largest key again and again would cut all
- * large keys down to one level, so the trim computes that level from one listing. Each key's newest copy stays, and so
- * does any key that is not named like a copy. Several nodes may trim at once. Not thread-safe; blocks.
+ * large keys down to one level, so the trim computes that level from one listing. The copy of each key's last earlier
+ * value stays, and so does any key that is not named like a copy. Several nodes may trim at once. Not thread-safe;
+ * blocks.
  */
 final class HistoryTrim {
 
@@ -47,6 +49,7 @@ final class HistoryTrim {
     private static final Pattern COPY = Pattern.compile("(.*/)[0-9]{8}T[0-9]{6}\\.[0-9]{3}Z-[0-9a-f]{32}");
 
     private final KeyOperations store;
+    private final Policy policy;
     private final Policy.History history;
     private final PriorityQueue<Copies> largest = new PriorityQueue<>(Comparator.comparingLong(Copies::bytes));
     private long keys;
@@ -67,9 +70,10 @@ final class HistoryTrim {
         }
     }
 
-    HistoryTrim(KeyOperations store, Policy.History history) {
+    HistoryTrim(KeyOperations store, Policy policy) {
         this.store = store;
-        this.history = history;
+        this.policy = policy;
+        this.history = Objects.requireNonNull(policy.history());
     }
 
     /** Shrinks the history if it is too large. @throws Problem if a listing or a delete fails */
@@ -132,15 +136,21 @@ final class HistoryTrim {
         NavigableMap<Long, String> cuts = new TreeMap<>(); // by the bytes of all older copies
         long bytes = 0;
         Map.Entry<Long, String> newest = Map.entry(0L, "");
+        Map.Entry<Long, String> previous = newest;
         for (Iterator<Found> copies = copiesIn(measured.folder).iterator(); copies.hasNext();) {
             Found copy = copies.next();
+            previous = newest;
             newest = Map.entry(bytes, copy.name());
             if (cuts.isEmpty() || bytes - cuts.lastKey() >= Math.max(measured.bytes, bytes) / CUTS) {
                 cuts.put(bytes, copy.name());
             }
             bytes += size(copy);
         }
-        Map.Entry<Long, String> cut = Objects.requireNonNullElse(cuts.ceilingEntry(bytes - kept), newest);
+        Map.Entry<Long, String> wanted = Objects.requireNonNullElse(cuts.ceilingEntry(bytes - kept), newest);
+        Map.Entry<Long, String> cut = wanted.equals(newest) && mayBeCurrent(measured.folder, newest.getValue())
+                ? previous
+                : wanted;
+        deletableBytes -= wanted.getKey() - cut.getKey();
         copiesIn(measured.folder).takeWhile(copy -> copy.name().compareTo(cut.getValue()) < 0)
                 .gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, this::delete)).forEach(outcome -> {
                     if (outcome instanceof NotApplied(var reason)) {
@@ -148,6 +158,15 @@ final class HistoryTrim {
                     }
                 });
         return cut.getKey() + Math.max(0, measured.bytes - bytes);
+    }
+
+    /** A write that fails after it has stored its copy leaves a copy of the current value. */
+    private boolean mayBeCurrent(String folder, String copy) {
+        return ValueHistory.keyOf(policy, folder).map(key -> {
+            try (var current = store.read(Requester.NODE, key, Consistency.LINEARIZABLE)) {
+                return current.get().filter(value -> copy.endsWith(value.version().text())).isPresent();
+            }
+        }).orElse(true);
     }
 
     private WriteOutcome delete(Found copy) {

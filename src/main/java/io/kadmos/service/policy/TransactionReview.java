@@ -13,8 +13,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
@@ -39,12 +42,16 @@ import io.kadmos.service.value.Representation;
  */
 public final class TransactionReview implements AutoCloseable {
 
+    /** The limits on the copies for histories that are in progress at one time. */
+    private static final int MAX_COPIES = 64;
+    private static final int MAX_COPIED_BYTES = 4 << 20;
+
     private final PolicyEnforcer enforcer;
     private final PolicyEnforcer.Rules rules;
     private final Requester requester;
     private final Transaction transaction;
     private final List<Runnable> claims = new ArrayList<>();
-    private final Set<Policy.History> histories = new HashSet<>();
+    private final Set<Policy> histories = new HashSet<>();
 
     TransactionReview(PolicyEnforcer enforcer, PolicyEnforcer.Rules rules, Requester requester,
             Transaction transaction) {
@@ -176,9 +183,29 @@ public final class TransactionReview implements AutoCloseable {
                 replaced.put(part, part.check(() -> archivable(policy, present)));
             }
         }
-        for (Map.Entry<TransactionPart, Found> each : replaced.entrySet()) {
-            Policy policy = Objects.requireNonNull(policies.of(each.getValue().key()));
-            histories.add(each.getKey().check(() -> rules.history().save(policy, requester, each.getValue().key())));
+        replaced.values().forEach(found -> histories.add(Objects.requireNonNull(policies.of(found.key()))));
+        saveAll(policies, replaced);
+    }
+
+    /** Each copy takes three round trips, so copying one value after another would outlast the deadline. */
+    private void saveAll(Policies policies, Map<TransactionPart, Found> replaced) {
+        int largest = replaced.values().stream().mapToInt(Found::bytes).max().orElse(0);
+        int concurrency = Math.clamp(MAX_COPIED_BYTES / (largest + 1), 1, MAX_COPIES);
+        Requester detached = requester.detached(requester.trace());
+        AtomicReference<@Nullable Problem> failure = new AtomicReference<>();
+        replaced.entrySet().stream().takeWhile(_ -> failure.get() == null)
+                .gather(Gatherers.mapConcurrent(concurrency, each -> {
+                    Key key = each.getValue().key();
+                    try {
+                        rules.history().save(Objects.requireNonNull(policies.of(key)), detached, key);
+                    } catch (Problem problem) { // throwing it would interrupt the other copies
+                        failure.compareAndSet(null, each.getKey().blame(problem));
+                    }
+                    return key;
+                })).forEach(_ -> {});
+        Problem first = failure.get();
+        if (first != null) {
+            throw first;
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
@@ -52,6 +53,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
     private static final DateTimeFormatter TIME = DateTimeFormatter
             .ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final int NAME_BYTES = name(new Version(0, 0)).length();
+    private static final Pattern ENDS_WITH_HASH = Pattern.compile("~[0-9a-f]{40}/$");
 
     WriteOutcome write(Policy policy, Write requested) throws IOException {
         Write write = withoutExpiry(policy, requested);
@@ -74,7 +76,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
             throw Objects.requireNonNull(e.getCause());
         }
         if (outcome.getFirst() instanceof Written) {
-            limit.enforce(Objects.requireNonNull(policy.history()));
+            limit.enforce(policy);
         }
         return outcome.getFirst();
     }
@@ -93,8 +95,8 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         return Key.of(folder(policy, key) + name(version));
     }
 
-    /** Copies the value of a key that a transaction holds, and returns the history. @throws Problem if that fails */
-    Policy.History save(Policy policy, Requester requester, Key key) throws IOException {
+    /** Copies the value of a key that a transaction holds. It must not be large. @throws Problem if that fails */
+    void save(Policy policy, Requester requester, Key key) {
         try (Steps steps = new Steps(policy, new Write(requester, key, "PUT", WriteOptions.NONE, new Write.Delete()));
                 var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
@@ -103,10 +105,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
                             outcome instanceof NotApplied(var reason) ? reason : NotApplied.Reason.NO_QUORUM);
                 }
             }));
-        } catch (UncheckedIOException e) {
-            throw Objects.requireNonNull(e.getCause());
         }
-        return Objects.requireNonNull(policy.history());
     }
 
     /** Fails only if the history prefix itself leaves no space for a hash. */
@@ -135,6 +134,14 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         CharBuffer kept = CharBuffer.wrap(whole);
         StandardCharsets.UTF_8.newEncoder().encode(kept, ByteBuffer.allocate(space), true); // stops before a character
         return whole.substring(0, kept.position()) + hash;
+    }
+
+    /** The key whose copies are in a folder. Empty if the folder is named with a hash, or belongs to no key. */
+    static Optional<Key> keyOf(Policy policy, String folder) {
+        String whole = policy.prefix() + folder.substring(Objects.requireNonNull(policy.history()).prefix().length());
+        return whole.length() < 2 || length(whole) - 1 > Key.MAX_BYTES || ENDS_WITH_HASH.matcher(whole).find()
+                ? Optional.empty()
+                : Optional.of(Key.of(whole.substring(0, whole.length() - 1)));
     }
 
     private static int length(String text) {
