@@ -2,10 +2,11 @@ package io.kadmos.service;
 
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.access.Action;
@@ -83,26 +84,34 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
     }
 
     private Committed commit(Requester requester, Transaction transaction) throws IOException {
-        List<Step> approved = new ArrayList<>();
+        AtomicReference<List<Step>> attempted = new AtomicReference<>(transaction.then());
         try (TransactionReview review = policies.reviewOf(requester, transaction)) {
             review.prepare();
             TransactionOutcome outcome = calls.run(requester, transaction, draft -> {
-                approved.clear();
+                attempted.set(draft.steps());
                 List<Step> steps = review.review(draft);
-                authorize(requester, requester.principal().ignoringExpiry(), transaction); // it may have been revoked
-                approved.addAll(steps);
+                // The token may have been revoked. The audit lines of that failure are written below.
+                authorize(Requester.NODE, requester.principal().ignoringExpiry(), transaction);
                 return steps;
             });
             if (outcome instanceof Committed committed) {
                 review.committed(committed);
+                if (!committed.failed().isEmpty()) {
+                    reportFailed(requester, transaction.then(),
+                            new Problem(Kind.PRECONDITION_FAILED, "a condition does not hold"));
+                }
                 report(requester, committed);
                 return committed;
             }
             Problem problem = problem(outcome, transaction);
-            approved.stream().filter(step -> !(step instanceof Step.Get)).forEach(step -> requester.audit()
-                    .ended(requester.principal(), method(step), step.key(), new KeyAudit.Failed(problem)));
+            reportFailed(requester, Objects.requireNonNull(attempted.get()), problem);
             throw problem;
         }
+    }
+
+    private static void reportFailed(Requester requester, List<Step> steps, Problem problem) {
+        steps.stream().filter(step -> !(step instanceof Step.Get)).forEach(step -> requester.audit()
+                .ended(requester.principal(), method(step), step.key(), new KeyAudit.Failed(problem)));
     }
 
     /** Checks both lists, so that a missing permission does not wait for the day on which {@code else} runs. */
