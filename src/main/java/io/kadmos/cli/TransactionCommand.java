@@ -40,7 +40,8 @@ final class TransactionCommand implements Action {
                     + "\" has run");
         }
         if (!response.failed().isEmpty()) {
-            throw new Failure(Failure.CONDITION_FAILED, response.describeFailed());
+            throw new Failure(Failure.CONDITION_FAILED, response.describeFailed()
+                    + (response.results().isEmpty() ? "" : "; the list \"else\" has run"));
         }
     }
 

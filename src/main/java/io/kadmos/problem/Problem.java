@@ -49,7 +49,7 @@ public final class Problem extends RuntimeException {
     /** The same, with a reason that was found afterwards; some statuses have a kind of their own. */
     public static Problem ofStatus(int status, String reason) {
         return switch (status) {
-            case 404 -> new Problem(Kind.UNKNOWN_PATH, "no such path; the API is under /kv/{key} and /cluster");
+            case 404 -> new Problem(Kind.UNKNOWN_PATH, "no such path; the API is under /kv/{key}, /txn and /cluster");
             case 405 -> new Problem(Kind.METHOD_NOT_ALLOWED, "the method must be one of those in the Allow header");
             case 500 -> new Problem(Kind.INTERNAL, "unexpected error; see the log of this node");
             case 415 -> new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, reason);
@@ -119,8 +119,8 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/unsuitable-value}. */
         UNSUITABLE_VALUE(409, "unsuitable-value", "The update cannot be applied to this value", """
                 `?add` found a value that is not a 64-bit integer or would overflow it, `?append` found a
-                different `Content-Encoding`, PATCH found a value that is not JSON, `ttl=keep` found a lock, or
-                a lock request found a Terraform state.""", """
+                different `Content-Encoding`, PATCH found a value that is not JSON, `ttl=keep` found a lock (or,
+                in a transaction, no value), or a lock request found a Terraform state.""", """
                 Read the value, then correct the request or replace the value with PUT."""),
         /** {@code /problems/write-once}. */
         WRITE_ONCE(409, "write-once", "The prefix is write-once", """
@@ -165,10 +165,10 @@ public final class Problem extends RuntimeException {
                 Stop the work that the lock protects. To continue, acquire the lock again."""),
         /** {@code /problems/value-too-large}. */
         VALUE_TOO_LARGE(413, "value-too-large", "Value too large", """
-                The request body, a patch, a batch line or the result of an update exceeds its size limit.
-                `detail` states the limit in bytes.""", """
+                The request body, a patch, a batch line or the result of an update exceeds its size limit, or
+                a transaction has too many bytes or keys. `detail` states the limit.""", """
                 Send less data, or change the setting that `detail` names. Transfer a value above 1 MiB
-                with PUT and GET, because updates and batches do not support it."""),
+                with PUT and GET, because updates, batches and transactions do not support it."""),
         /** {@code /problems/batch-too-large}. */
         BATCH_TOO_LARGE(413, "batch-too-large", "Batch too large", """
                 The batch exceeds the limit on operations or bytes; the fields `operations` and `bytes` have

@@ -60,7 +60,8 @@ final class TransactionCommandIT {
                 + String.join(",", Collections.nCopies(2, "{'get':'taken'}")) + "]}");
 
         assertThat(run.exitCode()).isEqualTo(Failure.CONDITION_FAILED);
-        assertThat(run.err()).isEqualToIgnoringNewLines("Error: the condition does not hold for taken");
+        assertThat(run.err())
+                .isEqualToIgnoringNewLines("Error: the condition does not hold for taken; the list \"else\" has run");
         assertThat(Json.parse(run.out()).orElseThrow().list("results", Json.class))
                 .map(result -> result.text("text").length()).containsExactly(60_000, 60_000);
     }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.access.AuditLog;
 import io.kadmos.dht.id.Key;
 import io.kadmos.service.policy.PolicyEnforcer;
 
@@ -32,6 +35,7 @@ final class TransactionIT {
 
     private static final String ADMIN = "Authorization: Bearer the-token-of-admin";
     private static final String WRITER = "Authorization: Bearer the-token-of-writer";
+    private static final Queue<String> AUDIT = new ConcurrentLinkedQueue<>();
     private static RunningGateway node;
 
     @BeforeAll
@@ -44,8 +48,10 @@ final class TransactionIT {
                   - {prefix: quota/, quota: 1KB}
                   - {prefix: cached/, cache-size: 2MB}
                   - {prefix: kept/, history: {prefix: history/, keep: 90d}}
+                  - {prefix: trimmed/, history: {prefix: short-history/, keep: 90d, max-size: 1KB}}
                 """);
-        node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
+        node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.WRITES, "alone", AUDIT::add),
+                "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
                 "--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> node.get("/cluster/usage", ADMIN).body().contains("\"keys\""));
@@ -85,6 +91,8 @@ final class TransactionIT {
             {'put':'x','text':'1','ifMatch':'*'}      | 400 | an element of
             {'put':'untouched','text':'2'}            | 400 | at most once
             {'put':'x'}                               | 400 | exactly one
+            {'put':'x','txt':'1'}                     | 400 | other fields are: txt
+            {'Put':'x'}                               | 400 | other fields are: Put
             {'get':'a/../b'}                          | 400 | segment
             {'put':'x','text':'1','ttl':'keep'}       | 409 | must exist
             {'put':'kept/x','text':'1','ttl':'1h'}    | 400 | keeps a history
@@ -97,6 +105,14 @@ final class TransactionIT {
         assertThat(problem.path("detail").asString()).contains(cause);
         assertThat(problem.path("outcome").asString()).isEqualTo("not-applied");
         assertThat(node.get("/kv/untouched", ADMIN).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void namesTheFieldAndTheValueOfAnInvalidCondition() {
+        assertThat(json(run("{'if':[{'key':'a','ifMatch':'90'}]}"), 400).path("detail").asString())
+                .startsWith("if[0]: invalid value \"90\" for \"ifMatch\"");
+        assertThat(json(run("{'if':[{'key':'a','ifmatch':'*'}]}"), 400).path("detail").asString())
+                .endsWith("other fields are: ifmatch");
     }
 
     @Test
@@ -157,6 +173,44 @@ final class TransactionIT {
     }
 
     @Test
+    void aHistoryKeepsEveryValueThatTheLargestTransactionReplaces() {
+        json(run(list(128, i -> "{'put':'kept/all/" + i + "','text':'" + i + "'}")), 200);
+
+        json(run(list(128, i -> "{'delete':'kept/all/" + i + "'}")), 200);
+
+        assertThat(values("history/all/"))
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 128).mapToObj(Integer::toString).toList());
+    }
+
+    @Test
+    void aFullHistoryKeepsTheLastEarlierValueAfterAFailedWrite() {
+        List.of("first", "second", "third").forEach(value -> node.put("/kv/trimmed/a", value, ADMIN));
+        node.put("/kv/too-large", "v".repeat(70_000), ADMIN);
+        json(run("{'then':[{'put':'trimmed/a','text':'failed'},{'get':'too-large'}]}"), 413);
+
+        node.put("/kv/trimmed/b", "v".repeat(2_000), ADMIN);
+        node.put("/kv/trimmed/b", "", ADMIN);
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> !values("short-history/a/").contains("first"));
+        assertThat(values("short-history/a/")).contains("second");
+    }
+
+    @Test
+    void theAuditLogNamesEachKeyThatAFailedTransactionWouldHaveWritten() {
+        json(run("{'if':[{'key':'audited/a','ifMatch':'*'}],'then':[{'delete':'audited/a'}],"
+                + "'else':[{'put':'audited/b','text':''}]}"), 412);
+        json(run("{'then':[{'get':'audited/b'},{'delete':'audited/c'},{'put':'audited/d','text':'','ttl':'keep'}]}"),
+                409);
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(AUDIT.stream().filter(line -> line.contains("audited/"))
+                        .map(JsonMapper.shared()::readTree).map(line -> Stream.of("key", "status", "outcome")
+                                .map(name -> line.path(name).asString()).collect(Collectors.joining(" "))))
+                        .containsExactlyInAnyOrder("audited/a 412 not-applied", "audited/b 201 applied",
+                                "audited/c 409 not-applied", "audited/d 409 not-applied"));
+    }
+
+    @Test
     void concurrentTransfersKeepTheirTotalInEveryRead() {
         run(list(3, i -> "{'put':'accounts/" + i + "','text':'100'}"));
 
@@ -191,6 +245,11 @@ final class TransactionIT {
                 + "'then':[{'put':'accounts/%d','text':'%d'},{'put':'accounts/%d','text':'%d'}]}".formatted(from,
                         read.path(from).path("text").asInt() - 1, to, read.path(to).path("text").asInt() + 1))
                 .statusCode() == 200;
+    }
+
+    private static List<String> values(String prefix) {
+        return json(node.get("/kv/?limit=1000&prefix=" + prefix, ADMIN), 200).path("keys").valueStream()
+                .map(entry -> node.get("/kv/" + entry.path("key").asString(), ADMIN).body()).toList();
     }
 
     private static String list(int count, IntFunction<String> operation) {

@@ -61,7 +61,7 @@ final class BatchOperationParser {
         Optional<Key> delete = members.text("delete").map(keys::of);
         if (get.or(() -> put).or(() -> delete).isEmpty() || (get.isPresent() && put.or(() -> delete).isPresent())
                 || (put.isPresent() && delete.isPresent())) {
-            throw LineMembers.bad("a line must have exactly one of \"get\", \"put\" and \"delete\"");
+            throw members.missing("an operation must have exactly one of \"get\", \"put\" and \"delete\"");
         }
         BatchOperation order = get.<BatchOperation>map(BatchOperation.Get::new)
                 .or(() -> put.map(key -> write(key, value(members), members)))
@@ -89,7 +89,7 @@ final class BatchOperationParser {
         Optional<Bytes> value = members.value();
         Optional<Bytes> text = members.text("text").map(BatchOperationParser::utf8);
         if (value.isPresent() == text.isPresent()) {
-            throw LineMembers.bad("a put must have exactly one of \"value\" (Base64) and \"text\"");
+            throw members.missing("a put must have exactly one of \"value\" (Base64) and \"text\"");
         }
         Bytes bytes = value.or(() -> text).orElseThrow();
         if (bytes.length() > maxValueBytes) {

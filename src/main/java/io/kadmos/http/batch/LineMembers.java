@@ -90,9 +90,17 @@ final class LineMembers {
     /** Checks that all members were consumed. @throws Problem that names the unknown members */
     void requireNone() {
         if (!members.isEmpty()) {
-            throw bad("unknown members for this operation: "
-                    + members.keySet().stream().sorted().collect(Collectors.joining(", ")));
+            throw bad("unknown fields for this operation: " + names());
         }
+    }
+
+    /** The problem of a required field. It names the remaining fields, because one of them may be misspelled. */
+    Problem missing(String detail) {
+        return bad(members.isEmpty() ? detail : detail + "; its other fields are: " + names());
+    }
+
+    private String names() {
+        return members.keySet().stream().sorted().collect(Collectors.joining(", "));
     }
 
     static Problem bad(String detail) {

@@ -89,11 +89,11 @@ final class TransactionParser {
 
     private Key addComparison(LineMembers members) {
         Key key = members.text("key").map(operations::key)
-                .orElseThrow(() -> LineMembers.bad("a condition must have a \"key\""));
+                .orElseThrow(() -> members.missing("a condition must have a \"key\""));
         Optional<String> ifMatch = members.text("ifMatch");
         Optional<String> ifNoneMatch = members.text("ifNoneMatch");
         if (ifMatch.isEmpty() && ifNoneMatch.isEmpty()) {
-            throw LineMembers.bad("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags");
+            throw members.missing("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags");
         }
         members.requireNone();
         comparisons.add(new Comparison(key, EntityTags.conditions(ifMatch, ifNoneMatch)));

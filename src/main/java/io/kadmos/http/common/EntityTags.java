@@ -37,14 +37,19 @@ public final class EntityTags {
 
     /** The conditions of a request. @throws Problem if one is malformed: it must not count as absent */
     public static Conditions conditions(HttpServletRequest request) {
-        return conditions(list(request, "If-Match"), ifNoneMatch(request));
+        return conditions("If-Match", list(request, "If-Match"), "If-None-Match", ifNoneMatch(request));
     }
 
-    /** Parses the values of both headers. @throws Problem if one is malformed */
+    /** Parses the JSON fields that stand for both headers. @throws Problem if one is malformed */
     public static Conditions conditions(Optional<String> ifMatch, Optional<String> ifNoneMatch) {
+        return conditions("\"ifMatch\"", ifMatch, "\"ifNoneMatch\"", ifNoneMatch);
+    }
+
+    private static Conditions conditions(String matchName, Optional<String> ifMatch, String noneMatchName,
+            Optional<String> ifNoneMatch) {
         return ifMatch.isEmpty() && ifNoneMatch.isEmpty()
                 ? Conditions.NONE
-                : new Conditions(tags("If-Match", ifMatch, false), tags("If-None-Match", ifNoneMatch, true));
+                : new Conditions(tags(matchName, ifMatch, false), tags(noneMatchName, ifNoneMatch, true));
     }
 
     /**
@@ -97,10 +102,10 @@ public final class EntityTags {
                 : Optional.of(String.join(",", Collections.list(request.getHeaders(header))));
     }
 
-    private static @Nullable Tags tags(String header, Optional<String> list, boolean weakMatches) {
+    private static @Nullable Tags tags(String name, Optional<String> list, boolean weakMatches) {
         return list.map(text -> parse(text, weakMatches)
-                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST,
-                        header + " must be * or a comma-separated list of ETags in double quotes")))
+                .orElseThrow(() -> Problem.invalid(Kind.BAD_REQUEST, name, text,
+                        "* or a comma-separated list of ETags, as in the header ETag or Kadmos-Version")))
                 .orElse(null);
     }
 
