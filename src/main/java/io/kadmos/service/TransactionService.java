@@ -90,8 +90,9 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
             TransactionOutcome outcome = calls.run(requester, transaction, draft -> {
                 attempted.set(draft.steps());
                 List<Step> steps = review.review(draft);
-                // The token may have been revoked. The audit lines of that failure are written below.
-                authorize(Requester.NODE, requester.principal().ignoringExpiry(), transaction);
+                attempted.set(List.of()); // a denial writes its own audit line
+                authorize(requester, requester.principal().ignoringExpiry(), transaction); // it may have been revoked
+                attempted.set(steps);
                 return steps;
             });
             if (outcome instanceof Committed committed) {
