@@ -48,6 +48,7 @@ public final class PolicyEnforcer {
     private final LockAllowance locks;
     private final WriteOnce writeOnce;
     private final ValueHistory history;
+    private final int maxInFlight;
     private final Map<String, CacheReads> reads = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> rejections = new ConcurrentHashMap<>();
     private volatile Policies policies = Policies.NONE;
@@ -57,7 +58,7 @@ public final class PolicyEnforcer {
     public record CacheReads(LongAdder hits, LongAdder misses) {}
 
     /** The state of the policies, which transactions share with single writes. */
-    record Rules(KeyOperations store, CacheWrites caches, Quotas quotas, ValueHistory history) {}
+    record Rules(KeyOperations store, CacheWrites caches, Quotas quotas, ValueHistory history, int maxInFlight) {}
 
     PolicyEnforcer(KeyOperations store, LargeValues large, Node node, CacheShare memory, GatewaySettings settings) {
         this.store = store;
@@ -68,6 +69,7 @@ public final class PolicyEnforcer {
         this.locks = new LockAllowance(store, quotas);
         this.writeOnce = new WriteOnce(store, large, quotas);
         this.history = new ValueHistory(store, large, new HistoryLimit(store), settings.maxKeyBytes());
+        this.maxInFlight = settings.maxInFlight();
     }
 
     /** Puts policies in force. Caches must leave the given share of each node's capacity free. */
@@ -117,7 +119,8 @@ public final class PolicyEnforcer {
 
     /** What applies the policies to one transaction. The caller must close it. */
     public TransactionReview reviewOf(Requester requester, Transaction transaction) {
-        return new TransactionReview(this, new Rules(store, caches, quotas, history), requester, transaction);
+        return new TransactionReview(this, new Rules(store, caches, quotas, history, maxInFlight), requester,
+                transaction);
     }
 
     static Problem onlyReadAndDelete(Policy archive) {

@@ -42,8 +42,8 @@ import io.kadmos.service.value.Representation;
  */
 public final class TransactionReview implements AutoCloseable {
 
-    /** The limits on the copies for histories that are in progress at one time. */
-    private static final int MAX_COPIES = 64;
+    /** The copies for histories may use a sixteenth of the node's concurrent requests, and 4 MiB at a time. */
+    private static final int SHARE_OF_IN_FLIGHT = 16;
     private static final int MAX_COPIED_BYTES = 4 << 20;
 
     private final PolicyEnforcer enforcer;
@@ -190,7 +190,8 @@ public final class TransactionReview implements AutoCloseable {
     /** Each copy takes three round trips, so copying one value after another would outlast the deadline. */
     private void saveAll(Policies policies, Map<TransactionPart, Found> replaced) {
         int largest = replaced.values().stream().mapToInt(Found::bytes).max().orElse(0);
-        int concurrency = Math.clamp(MAX_COPIED_BYTES / (largest + 1), 1, MAX_COPIES);
+        int concurrency = Math.max(1,
+                Math.min(MAX_COPIED_BYTES / (largest + 1), rules.maxInFlight() / SHARE_OF_IN_FLIGHT));
         Requester detached = requester.detached(requester.trace());
         AtomicReference<@Nullable Problem> failure = new AtomicReference<>();
         replaced.entrySet().stream().takeWhile(_ -> failure.get() == null)
