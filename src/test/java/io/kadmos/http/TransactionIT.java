@@ -48,7 +48,7 @@ final class TransactionIT {
                   - {prefix: quota/, quota: 1KB}
                   - {prefix: cached/, cache-size: 2MB}
                   - {prefix: kept/, history: {prefix: history/, keep: 90d}}
-                  - {prefix: trimmed/, history: {prefix: short-history/, keep: 90d, max-size: 1KB}}
+                  - {prefix: trimmed/, history: {prefix: short-history/, keep: 90d, max-size: 4KB}}
                 """);
         node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.WRITES, "alone", AUDIT::add),
                 "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
@@ -183,16 +183,16 @@ final class TransactionIT {
     }
 
     @Test
-    void aFullHistoryKeepsTheLastEarlierValueAfterAFailedWrite() {
-        List.of("first", "second", "third").forEach(value -> node.put("/kv/trimmed/a", value, ADMIN));
+    void aFullHistoryKeepsTheLastEarlierValueAfterAFailedWriteAndShrinksOtherKeys() {
+        String earlier = "v".repeat(8_000);
+        List.of(earlier, "current").forEach(value -> node.put("/kv/trimmed/a", value, ADMIN));
         node.put("/kv/too-large", "v".repeat(70_000), ADMIN);
         json(run("{'then':[{'put':'trimmed/a','text':'failed'},{'get':'too-large'}]}"), 413);
 
-        node.put("/kv/trimmed/b", "v".repeat(2_000), ADMIN);
-        node.put("/kv/trimmed/b", "", ADMIN);
+        List.of("1", "2", "3", "4").forEach(value -> node.put("/kv/trimmed/b", value, ADMIN));
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> !values("short-history/a/").contains("first"));
-        assertThat(values("short-history/a/")).contains("second");
+        await().atMost(Duration.ofMinutes(1)).until(() -> values("short-history/b/").equals(List.of("3")));
+        assertThat(values("short-history/a/")).contains(earlier);
     }
 
     @Test

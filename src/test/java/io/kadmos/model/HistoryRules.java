@@ -73,13 +73,13 @@ final class HistoryRules {
         String folder = copy.substring(0, copy.lastIndexOf('/') + 1);
         List<String> later = Exchange.inside(keys, folder).keySet().stream().filter(other -> other.compareTo(copy) > 0
                 && other.indexOf('/', folder.length()) < 0 && COPY.matcher(other).matches()).toList();
-        return later.isEmpty() || (later.size() == 1 && mayBeCurrent(later.getFirst(), keys, policies));
+        return later.isEmpty() || (later.size() == 1 && isCurrent(later.getFirst(), keys, policies));
     }
 
-    /** A folder whose name has a hash does not reveal its key. */
-    private static boolean mayBeCurrent(String copy, NavigableMap<String, Value> keys, PolicyFile policies) {
+    /** Exception: a folder whose name has a hash does not reveal its key. */
+    private static boolean isCurrent(String copy, NavigableMap<String, Value> keys, PolicyFile policies) {
         String name = copy.substring(PolicyFile.ARCHIVE.length(), copy.lastIndexOf('/'));
-        return name.contains("~") || keys.entrySet().stream()
+        return keys.entrySet().stream()
                 .anyMatch(each -> policies.of(each.getKey()).type() == Mode.HISTORY
                         && each.getKey().equals(policies.of(each.getKey()).prefix() + name)
                         && copy.endsWith(each.getValue().version()));

@@ -15,6 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.KeyRange;
@@ -25,6 +27,7 @@ import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
@@ -39,6 +42,7 @@ import io.kadmos.service.store.Write;
  */
 final class HistoryTrim {
 
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryTrim.class);
     private static final double TARGET = 0.9;
     private static final int PAGE = 1_000;
     private static final int CONCURRENT_DELETES = 64;
@@ -70,6 +74,9 @@ final class HistoryTrim {
         }
     }
 
+    /** By how much a key has shrunk since it was measured, and whether the copy before its newest had to stay. */
+    private record Shrunk(long bytes, boolean keepsTwo) {}
+
     HistoryTrim(KeyOperations store, Policy policy) {
         this.store = store;
         this.policy = policy;
@@ -80,13 +87,30 @@ final class HistoryTrim {
     Result run() {
         measure();
         long excess = totalBytes > history.maxBytes() ? totalBytes - (long) (TARGET * (double) history.maxBytes()) : 0;
+        int candidates;
+        do { // if a key keeps more than its newest copy, the other keys need a lower level
+            candidates = largest.size();
+            excess -= shrinkAll(excess);
+        } while (excess > 0 && largest.size() < candidates);
+        return new Result(keys, totalBytes - deletableBytes);
+    }
+
+    /** Cuts the largest keys down to one level, and returns the bytes freed. Keys that keep two copies drop out. */
+    private long shrinkAll(long excess) {
         long level = level(excess);
-        for (Copies each : largest.stream().sorted(Comparator.comparingLong(Copies::bytes).reversed()).toList()) {
-            if (excess > 0 && each.freedAt(level) > 0) {
-                excess -= shrink(each, Math.max(level, each.bytes - excess));
+        long freed = 0;
+        List<Copies> keysBySize = largest.stream().sorted(Comparator.comparingLong(Copies::bytes).reversed()).toList();
+        largest.clear();
+        for (Copies each : keysBySize) {
+            Shrunk shrunk = freed < excess && each.freedAt(level) > 0
+                    ? shrink(each, Math.max(level, each.bytes - (excess - freed)))
+                    : new Shrunk(0, false);
+            freed += shrunk.bytes;
+            if (!shrunk.keepsTwo) {
+                largest.add(new Copies(each.folder, each.bytes - shrunk.bytes, each.newestBytes));
             }
         }
-        return new Result(keys, totalBytes - deletableBytes);
+        return freed;
     }
 
     /** Keys arrive in order, so the copies of a key are complete when the listing has left their folder. */
@@ -129,10 +153,10 @@ final class HistoryTrim {
     }
 
     /**
-     * Deletes the oldest copies of a key until at most {@code kept} bytes remain, and returns by how much the key has
-     * shrunk since it was measured. It measures the key again, because another node may have shrunk it already.
+     * Deletes the oldest copies of a key until at most {@code kept} bytes remain. It measures the key again, because
+     * another node may have shrunk it already.
      */
-    private long shrink(Copies measured, long kept) {
+    private Shrunk shrink(Copies measured, long kept) {
         NavigableMap<Long, String> cuts = new TreeMap<>(); // by the bytes of all older copies
         long bytes = 0;
         Map.Entry<Long, String> newest = Map.entry(0L, "");
@@ -157,7 +181,7 @@ final class HistoryTrim {
                         throw Outcomes.notApplied(reason);
                     }
                 });
-        return cut.getKey() + Math.max(0, measured.bytes - bytes);
+        return new Shrunk(cut.getKey() + Math.max(0, measured.bytes - bytes), !cut.equals(wanted));
     }
 
     /** A write that fails after it has stored its copy leaves a copy of the current value. */
@@ -165,8 +189,11 @@ final class HistoryTrim {
         return ValueHistory.keyOf(policy, folder).map(key -> {
             try (var current = store.read(Requester.NODE, key, Consistency.LINEARIZABLE)) {
                 return current.get().filter(value -> copy.endsWith(value.version().text())).isPresent();
+            } catch (Problem problem) { // one corrupt value must not stop the trim of all other keys
+                LOG.debug("keeping two copies of a key that cannot be read: {}", problem.getMessage());
+                return true;
             }
-        }).orElse(true);
+        }).orElse(false);
     }
 
     private WriteOutcome delete(Found copy) {
