@@ -3,6 +3,7 @@ package io.kadmos.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
@@ -23,7 +24,7 @@ final class TransactionServiceTest {
         assertThat(retryable(new Step.Delete(KEY), OperationIds.hash("1", "TRANSACTION", KEY))).isEqualTo(true);
     }
 
-    private static Object retryable(Step otherwise, OpId retry) {
+    private static @Nullable Object retryable(Step otherwise, @Nullable OpId retry) {
         Transaction transaction = new Transaction(List.of(), List.of(new Step.Get(KEY)), List.of(otherwise), retry);
         return TransactionService.problem(new TransactionOutcome.Unknown(), transaction).members("/txn")
                 .get("retryable");
