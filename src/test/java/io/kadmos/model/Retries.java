@@ -21,10 +21,19 @@ final class Retries {
             require(id, exchange, change);
         }
         // Exception: requests for folders ignore the header.
-        if (id != null && change.key().equals(request.kind().isTransfer() ? request.destination() : request.key())
-                && !(request.isDav() && change.key().endsWith("/"))) {
+        if (id != null && isOfTarget(request, change) && !(request.isDav() && change.key().endsWith("/"))) {
             require(id, exchange, change);
         }
+    }
+
+    /** WebDAV stores a file without the final slash of its destination. */
+    private static boolean isOfTarget(Request request, Change change) {
+        if (!request.kind().isTransfer()) {
+            return change.key().equals(request.key());
+        }
+        return change.key().equals(request.isDav() && change.after() != null
+                ? Request.asFile(request.destination())
+                : request.destination());
     }
 
     private void require(String id, Exchange exchange, Change change) {
