@@ -27,7 +27,7 @@ final class HistoryLimit {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private final KeyOperations store;
-    private final Map<Policy, State> states = new ConcurrentHashMap<>();
+    private final Map<Policy.History, State> states = new ConcurrentHashMap<>();
 
     private static final class State {
 
@@ -66,7 +66,7 @@ final class HistoryLimit {
     /** Starts a trim if one is due. Returns the trim for which a writer must wait, if there is one. */
     private synchronized @Nullable Thread check(Policy policy, long used, int newWrites) {
         Policy.History history = Objects.requireNonNull(policy.history());
-        State state = states.computeIfAbsent(policy, _ -> new State());
+        State state = states.computeIfAbsent(history, _ -> new State());
         state.writes += newWrites;
         long floor = state.last.undeletableBytes();
         boolean mayHelp = floor <= history.maxBytes() || used > SLACK * (double) floor
