@@ -61,7 +61,7 @@ record AuditRules(List<JsonNode> lines) {
         boolean isWhole = request.kind() == Kind.IMPORT || request.kind().isTransfer()
                 || (request.kind() == Kind.DELETE && request.isDav());
         return isBy(line, exchange) && exchange.hasSucceeded() && (request.options().idempotencyKey() != null
-                || request.kind() == Kind.RELEASE
+                || (request.kind() == Kind.RELEASE && line.path("key").asString("").equals(request.key()))
                 || (isWhole && (request.kind() == Kind.IMPORT || !exchange.changes.isEmpty())
                         && line.path("operation").asString().equals(Wire.method(request.kind()))));
     }
