@@ -91,6 +91,9 @@ final class TransactionIT {
             {'put':'x','text':'1','ifMatch':'*'}      | 400 | an element of
             {'put':'untouched','text':'2'}            | 400 | at most once
             {'put':'x'}                               | 400 | exactly one
+            {'put':'x','value':null}                  | 400 | exactly one
+            {'put':'x','value':'90'}                  | 400 | plain text belongs in
+            {'put':'x','text':'1','ttl':null}         | 400 | must be a string
             {'put':'x','txt':'1'}                     | 400 | other fields are: txt
             {'Put':'x'}                               | 400 | other fields are: Put
             {'get':'a/../b'}                          | 400 | segment
@@ -113,6 +116,16 @@ final class TransactionIT {
                 .startsWith("if[0]: invalid value \"90\" for \"ifMatch\"");
         assertThat(json(run("{'if':[{'key':'a','ifmatch':'*'}]}"), 400).path("detail").asString())
                 .endsWith("other fields are: ifmatch");
+    }
+
+    @Test
+    void acceptsANullInAnUnusedFieldOfAnOperationButNotInACondition() {
+        String then = "'then':[{'get':null,'put':'nulls','delete':null,'value':null,'text':'1','contentType':null}]}";
+        for (String field : List.of("ifMatch", "value")) {
+            assertThat(run("{'if':[{'key':'nulls','ifNoneMatch':'*','" + field + "':null}]," + then).statusCode())
+                    .as(field).isEqualTo(400);
+        }
+        assertThat(json(run("{" + then), 200).at("/results/0/status").asInt()).isEqualTo(201);
     }
 
     @Test

@@ -77,10 +77,9 @@ final class TransactionParser {
                 if (!parser.isExpectedStartObjectToken()) {
                     throw LineMembers.bad("each element must be a JSON object");
                 }
-                LineMembers members = LineMembers.readObject(parser);
                 Key key = list.equals("if")
-                        ? addComparison(members)
-                        : add(members, list.equals("then") ? then : otherwise);
+                        ? addComparison(LineMembers.readCondition(parser))
+                        : add(LineMembers.readOperation(parser), list.equals("then") ? then : otherwise);
                 requireWithinLimits(key, position);
                 return key;
             });

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +76,39 @@ final class BatchOperationParserTest {
     void refusesAValueThatIsTooLarge(String value, String name) {
         assertThatThrownBy(() -> parse("{\"put\":\"a\",\"" + name + "\":\"" + value + "\"}"))
                 .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(413));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"90", "101", "hello+", "YWJj 90", "YQ==90", "9\\u0030"})
+    void rejectsUnpaddedBase64WithLeftoverBitsAndSuggestsText(String value) {
+        assertThatThrownBy(() -> parse("{\"put\":\"a\",\"value\":\"" + value + "\"}"))
+                .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(400))
+                .hasMessageContaining("\"text\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', ''", "YQ, a", "YWI, ab", "YWJj, abc", "YR==, a", "YWJj\\nYQ, abca", "YQ==YQ, aa", "'YQ== ', a"})
+    void acceptsBase64ThatIsPaddedOrHasNoLeftoverBits(String value, String text) {
+        assertThat(write("{\"put\":\"a\",\"value\":\"" + value + "\"}").value()).extracting(Body::value)
+                .isEqualTo(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"get\":\"a\"", "\"delete\":\"a\"", "\"put\":\"a\",\"text\":\"b\"",
+            "\"put\":\"a\",\"value\":\"YQ\""})
+    void treatsANullInAnUnusedFieldAsAbsent(String fields) {
+        String nulls = Stream.of("get", "put", "delete", "value", "text", "contentType", "contentEncoding")
+                .map(name -> '"' + name + '"').filter(name -> !fields.contains(name)).map(name -> name + ":null,")
+                .collect(Collectors.joining());
+        assertThat(parse("{" + nulls + fields + "}")).isEqualTo(parse("{" + fields + "}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"value\":null", "\"text\":null", "\"text\":null,\"text\":\"\"",
+            "\"text\":\"\",\"ttl\":null", "\"text\":\"\",\"ifNoneMatch\":null",
+            "\"text\":\"\",\"idempotencyKey\":null", "\"text\":\"\",\"other\":null"})
+    void rejectsAPutWhoseValueOrOptionIsNull(String fields) {
+        rejectsInvalidOperations("{\"put\":\"a\"," + fields + "}");
     }
 
     private BatchOperation.Write write(String line) {
