@@ -11,7 +11,6 @@ import io.kadmos.access.Action;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.PreconditionFailed;
@@ -93,7 +92,7 @@ public final class CopyService {
         Duration timeToLive = options.timeToLive() == null ? timeLeft(transfer.source, value) : options.timeToLive();
         try (InputStream bytes = large.open(requester.whileAllowed(Action.READ, transfer.source), value.body())) {
             return values.put(requester, transfer.destination,
-                    new Content(Marks.ofCopy(of.storedType()), of.contentEncoding(), of.length(), bytes),
+                    new Content(of.marks().asPlain().stored(), of.contentEncoding(), of.length(), bytes),
                     new WriteOptions(conditions, options.idempotencyKey(), timeToLive, transfer.movedFrom(), false));
         } catch (Problem problem) {
             throw problem.kind() == Kind.PRECONDITION_FAILED ? destinationExists() : problem;
@@ -108,7 +107,7 @@ public final class CopyService {
     /** A copy keeps the expiry, unless that comes from a policy of its source, or came from a cache. */
     private @Nullable Duration timeLeft(Key source, Read.Value value) {
         Policy policy = policies.policies().of(source);
-        if (value.expiresAt() == null || Marks.hasCacheExpiry(Representation.of(value.body()).storedType())
+        if (value.expiresAt() == null || Representation.of(value.body()).marks().hasCacheExpiry()
                 || (policy != null && (policy.isArchive() || policy.defaultTtl() != null))) {
             return null;
         }

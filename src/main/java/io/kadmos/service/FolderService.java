@@ -25,7 +25,6 @@ import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.value.FolderMarker;
-import io.kadmos.service.value.Representation;
 
 /**
  * Operations on folders, one page of keys at a time. A folder is a key prefix with a final slash. It exists while a key
@@ -49,10 +48,7 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
             return Optional.empty();
         }
         try (var found = values.open(requester, key, Consistency.LINEARIZABLE)) {
-            return found.get().map(value -> {
-                Representation content = Representation.of(value.body());
-                return new Found(key, value.version(), content.storedType(), content.length(), value.expiresAt());
-            });
+            return found.get().map(value -> Found.of(key, value));
         }
     }
 

@@ -44,8 +44,6 @@ public final class LeaseService {
 
     /** A release starts again only if the lock was renewed between its read and its delete. */
     private static final int MAX_ATTEMPTS = 16;
-    private static final int MAX_CONTENT_TYPE = Body.MAX_CONTENT_TYPE - 1
-            - Marks.ofLeasedLock("", new Lease(0).text()).length();
 
     private final LockService locks;
     private final KeyOperations store;
@@ -82,9 +80,12 @@ public final class LeaseService {
         // A recognized retry must name the lease of the first attempt, even if that lease has ended.
         Lease offered = new Lease(options.idempotencyKey().map(given -> OperationIds.hash(given, "LEASE", key).high())
                 .orElseGet(random::nextLong));
-        String type = offered.addTo(holder.contentType()).orElseThrow(() -> new Problem(Kind.BAD_REQUEST,
-                "the Content-Type of a lock with a lease must be at most " + MAX_CONTENT_TYPE + " bytes"));
-        Reserved<LockService.Result> result = locks.acquire(requester, key, holder, type, options);
+        Marks marks = Marks.parse(holder.contentType()).asLock(offered.text());
+        if (!marks.fits()) {
+            throw new Problem(Kind.BAD_REQUEST, "the Content-Type of a lock with a lease must be at most "
+                    + marks.maxMediaTypeLength() + " bytes");
+        }
+        Reserved<LockService.Result> result = locks.acquire(requester, key, holder, marks, options);
         if (!(result.get() instanceof LockService.Done(var written)) || written.applied().created()) {
             return new Acquisition(result, offered);
         }

@@ -16,6 +16,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
@@ -41,11 +42,12 @@ import io.kadmos.service.store.Results;
 import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Lease;
 import io.kadmos.service.value.LiteralJson;
-import io.kadmos.service.value.LockMark;
+import io.kadmos.service.value.Representation;
 
 /**
- * Locks as Terraform's HTTP backend uses them. A lock is an ordinary value with a {@link LockMark}. Acquiring it is one
- * atomic update. Releasing it reads the value, and deletes it if its version is unchanged. Thread-safe; blocks.
+ * Locks as Terraform's HTTP backend uses them. A lock is an ordinary value with the role {@link Marks.Lock}. Acquiring
+ * it is one atomic update. Releasing it reads the value, and deletes it if its version is unchanged.
+ * Thread-safe; blocks.
  */
 @Component
 public final class LockService {
@@ -85,32 +87,35 @@ public final class LockService {
     /**
      * Creates the lock, or writes it again for its holder, who thereby gets a fencing token after a lost response. The
      * holder keeps the lease that it has.
-     *
-     * @param holder the request's body, without marks
      */
-    private record Acquire(Body holder, Body lock) implements Mutation.Function {
+    private record Acquire(Body holder, Marks marks) implements Mutation.Function {
 
         @Override
         public Mutation.Next apply(@Nullable Body present) {
-            if (present != null && !(LockMark.isOn(present) && present.value().equals(lock.value()))) {
+            if (present != null && !(Marks.isLock(present) && present.value().equals(holder.value()))) {
                 return new Mutation.Next.None(new Held(present));
             }
-            return new Mutation.Next.Value(Lease.of(present).flatMap(lease -> lease.addTo(holder.contentType()))
-                    .map(type -> new Body(type, lock.contentEncoding(), lock.value())).orElse(lock));
+            return new Mutation.Next.Value(Representation.marked(holder,
+                    Lease.of(present).map(lease -> marks.asLock(lease.text())).filter(Marks::fits).orElse(marks)));
         }
     }
 
     /** Acquires a lock for the holder that a value identifies. */
     public Reserved<Result> acquire(Requester requester, Key key, Body holder, WriteOptions options)
             throws IOException {
-        return acquire(requester, key, holder, LockMark.addTo(holder.contentType()), options);
+        Marks marks = Marks.parse(holder.contentType()).asLock(null);
+        if (!marks.fits()) {
+            throw new Problem(Kind.BAD_REQUEST, "the Content-Type of a lock must be shorter than "
+                    + (marks.maxMediaTypeLength() + 1) + " bytes");
+        }
+        return acquire(requester, key, holder, marks, options);
     }
 
-    /** Acquires a lock, which is stored with this content type unless the holder already has a lease. */
-    Reserved<Result> acquire(Requester requester, Key key, Body holder, String type, WriteOptions options)
+    /** Acquires a lock, which is stored with these marks unless the holder already has a lease. */
+    Reserved<Result> acquire(Requester requester, Key key, Body holder, Marks marks, WriteOptions options)
             throws IOException {
         requester.principal().require(Action.UPDATE, key);
-        Acquire acquisition = new Acquire(holder, new Body(type, holder.contentEncoding(), holder.value()));
+        Acquire acquisition = new Acquire(holder, marks);
         WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.LOCK,
                 options, new Write.Apply(acquisition, options.timeToLive() == null)));
         if (outcome instanceof Written written) {
@@ -160,14 +165,14 @@ public final class LockService {
                 return new Absent();
             }
             Body stored = found.get().orElseThrow().body();
-            if (!LockMark.isOn(stored)) {
+            if (!Marks.isLock(stored)) {
                 requireDelete(requester, key, "the value was not created by LOCK");
             }
             if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
                 return new Held(stored);
             }
             WriteOutcome outcome = delete(
-                    requester.whileAllowed(LockMark.isOn(stored) ? Action.UPDATE : Action.DELETE, key), key,
+                    requester.whileAllowed(Marks.isLock(stored) ? Action.UPDATE : Action.DELETE, key), key,
                     WriteOptions.NONE, version);
             return outcome instanceof PreconditionFailed ? null : new Done(results.written(outcome, true));
         }

@@ -78,7 +78,7 @@ final class OwnedMarker {
         if (original.isEmpty()) {
             var _ = delete();
         } else if (!version.equals(original.map(Found::version))) {
-            var _ = write(Marks.ofCopy(original.get().contentType()));
+            var _ = write(Marks.parse(original.get().contentType()).asPlain().stored());
         }
     }
 

@@ -13,6 +13,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Read;
 import io.kadmos.problem.Problem;
@@ -22,13 +23,12 @@ import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.value.LiteralJson;
-import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
 
 /**
  * Keeps lock requests from destroying the state of Terraform or OpenTofu. Other servers accept one address for a state
  * and its lock, but here a lock is the value of its key. A state is recognized by its content, because a lock that was
- * created with PUT has no {@link LockMark} either. Thread-safe.
+ * created with PUT has no lock mark either. Thread-safe.
  */
 record TerraformStates(KeyOperations store, LargeValues large) {
 
@@ -64,7 +64,7 @@ record TerraformStates(KeyOperations store, LargeValues large) {
     }
 
     boolean isState(Body body, Requester requester) throws IOException {
-        if (LockMark.isOn(body)) {
+        if (Marks.isLock(body)) {
             return false;
         }
         Set<String> members = members(head(body, requester));

@@ -196,8 +196,9 @@ final class PolicyIT {
     /** Version 0.4.0 removes only the cache mark when it copies an entry, and stored white space before a mark. */
     @Test
     void everyStoredContentTypeCanBeRestored() {
-        assertThat(Marks.ofCacheEntry("a/b", true).replace(Marks.CACHE, "")).matches(ContentTypes::isValid);
-        node.put("/kv/typed", "1", "Content-Type: text/plain " + Marks.LOCK);
+        assertThat(Marks.parse("a/b").asCacheEntry(new Marks.CacheEntry(true)).stored().replace(";kadmos-cache=1", ""))
+                .matches(ContentTypes::isValid);
+        node.put("/kv/typed", "1", "Content-Type: text/plain ;kadmos-lock=1");
         String backup = node.get("/cluster/export?prefix=typed").body();
         assertThat(backup).contains("\"text/plain\"");
         assertThat(node.send("POST", "/cluster/import", backup.replace("text/plain", "text/plain ")).statusCode())
@@ -242,7 +243,7 @@ final class PolicyIT {
 
     @Test
     void aCacheThatIsAddedLaterEvictsNeitherEarlierValuesNorLocks() throws IOException {
-        node.put("/kv/later/earlier?ttl=1h", "1", "Content-Type: a/b" + Marks.CACHE);
+        node.put("/kv/later/earlier?ttl=1h", "1", "Content-Type: a/b;kadmos-cache=1");
         Files.writeString(file, POLICIES + "  - {prefix: later/, cache-size: 100KB}\n");
         await().atMost(TIMEOUT).until(() -> usage("later/") > 0);
         node.send("LOCK", "/kv/later/lock?ttl=1h", "me");

@@ -112,7 +112,7 @@ record ChangeRules(Exchange exchange, Change change) {
         requirePermission("admin");
         Value saved = exchange.backup.get(change.key());
         require(change.after() != null && change.after().content().equals(saved.content())
-                && change.after().type().equals(Marks.withoutLease(saved.type()))
+                && change.after().type().equals(Marks.parse(saved.type()).withoutLease().stored())
                 && !(operation.keepsExisting() && change.before() != null),
                 "an import stores the value of the backup", this);
         requireExpiry(saved.expiresAt());

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.Review;
@@ -40,7 +41,7 @@ public final class Mutations {
         return WriteOptions.NONE;
     }
 
-    public static boolean hasCacheExpiry(String stored) {
+    public static boolean hasCacheExpiry(Marks marks) {
         return false;
     }
 

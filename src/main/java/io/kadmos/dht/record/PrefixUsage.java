@@ -31,7 +31,7 @@ public record PrefixUsage(long keys, long bytes, long evictableBytes) {
     }
 
     static boolean isEvictable(Summary row) {
-        return row.header().expiresAtMillis() != RecordHeader.NEVER && row.contentType().endsWith(Marks.CACHE);
+        return row.header().expiresAtMillis() != RecordHeader.NEVER && Marks.parse(row.contentType()).isCacheEntry();
     }
 
     /** The sum of each figure. */

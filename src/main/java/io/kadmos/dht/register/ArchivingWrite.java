@@ -36,7 +36,7 @@ public record ArchivingWrite(Steps steps, Conditions conditions, Consumer<WriteO
                 case NotApplied failure -> done.accept(failure);
                 case Read(var found) -> {
                     Optional<Version> version = found.map(Read.Value::version);
-                    found.filter(value -> conditions.hold(version) && !value.body().contentType().endsWith(Marks.LOCK))
+                    found.filter(value -> conditions.hold(version) && !Marks.isLock(value.body()))
                             .ifPresentOrElse(value -> replace(value, attempts), () -> write(version, attempts));
                 }
             }

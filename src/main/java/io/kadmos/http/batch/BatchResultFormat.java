@@ -100,7 +100,7 @@ final class BatchResultFormat {
         SequencedMap<String, Object> members = new LinkedHashMap<>();
         members.put("status", OK);
         ValueMembers.add(value, members);
-        members.put("contentType", Marks.visible(value.body().contentType()));
+        members.put("contentType", Marks.parse(value.body().contentType()).visible());
         if (isText(value.body())) {
             members.remove("value");
             members.put("text", new Text(value.body().value()));

@@ -38,7 +38,8 @@ public record KeyView(String key, @Nullable String etag, @Nullable Integer bytes
 
     private static KeyView of(Found found, @Nullable Body value, @Nullable Boolean isOmitted) {
         Instant expiresAt = found.expiresAt();
-        return new KeyView(found.name(), found.version().text(), found.bytes(), Marks.visible(found.contentType()),
+        return new KeyView(found.name(), found.version().text(), found.bytes(),
+                Marks.parse(found.contentType()).visible(),
                 value == null || value.contentEncoding().isEmpty() ? null : value.contentEncoding(),
                 expiresAt == null ? null : expiresAt.toString(),
                 value == null ? null : Base64.getEncoder().encodeToString(value.value().array()), isOmitted);

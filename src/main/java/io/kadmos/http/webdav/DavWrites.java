@@ -12,7 +12,6 @@ import org.springframework.http.HttpStatus;
 import io.kadmos.access.Action;
 import io.kadmos.access.Permission;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Found;
@@ -79,12 +78,12 @@ final class DavWrites {
         if (!seconds.matches()) {
             throw Problem.invalid(Kind.BAD_REQUEST, FILE_TIME, time, "a number of seconds since 1970");
         }
-        String marked = Marks.withFileTime(contentType, Long.parseLong(seconds.group(1)));
-        if (marked.length() > Body.MAX_CONTENT_TYPE) {
+        Marks marked = Marks.parse(contentType).withFileTime(Long.parseLong(seconds.group(1)));
+        if (!marked.fits()) {
             throw new Problem(Kind.BAD_REQUEST, "with " + FILE_TIME + ", Content-Type must be at most "
-                    + (Body.MAX_CONTENT_TYPE - marked.length() + contentType.length()) + " bytes");
+                    + marked.maxMediaTypeLength() + " bytes");
         }
-        return marked;
+        return marked.stored();
     }
 
     void createFolder(Exchange exchange, Key name) throws IOException {

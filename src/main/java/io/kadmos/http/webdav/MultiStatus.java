@@ -120,9 +120,9 @@ final class MultiStatus {
         if (entry instanceof Found key) {
             properties.put(RESOURCE_TYPE, "");
             properties.put(dav("getlastmodified"),
-                    HttpDate.format(Marks.fileTime(key.contentType()).orElse(key.version().time())));
+                    HttpDate.format(Marks.parse(key.contentType()).fileTime().orElse(key.version().time())));
             properties.put(dav("getcontentlength"), Long.toString(key.bytes()));
-            properties.put(dav("getcontenttype"), Marks.visible(key.contentType()));
+            properties.put(dav("getcontenttype"), Marks.parse(key.contentType()).visible());
             properties.put(dav("getetag"), EntityTags.of(key.version()));
         } else {
             properties.put(RESOURCE_TYPE, "collection");

@@ -201,7 +201,8 @@ public record BackupFormat(KeyNames keys, int maxValueBytes) {
                     expiresAt);
         }
         // The lease may have ended since the backup, and must not return.
-        Body body = new Body(Marks.withoutLease(contentType), contentEncoding, bytes(members, "value"));
+        Body body = new Body(Marks.parse(contentType).withoutLease().stored(), contentEncoding,
+                bytes(members, "value"));
         return new Entry(keys.of(text(members, "key")), body, expiresAt);
     }
 

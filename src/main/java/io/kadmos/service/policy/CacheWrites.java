@@ -15,7 +15,6 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
 
 /** Marks the values of a cache as evictable, and keeps them out of the cache reserve (protocol.md P3). Thread-safe. */
@@ -35,13 +34,13 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
                 try (var _ = memory.admitStream()) {
                     String type = write.options().keepsExpiry() // it already has the mark of the value it replaces
                             ? content.contentType()
-                            : marked(content.contentType(), hasOwnTtl);
+                            : marked(Marks.parse(content.contentType()), hasOwnTtl).stored();
                     yield store.write(write.with(CheckedUpload.of(content, type,
                             (_, _) -> awaitSpace(write.requester(), MAX_WAIT))));
                 }
             }
             case Write.Apply update -> store.write(write.with(CheckedUpdate.of(update, (present, next) -> {
-                if (present != null && LockMark.isOn(present) && next.value().length() > present.value().length()) {
+                if (present != null && Marks.isLock(present) && next.value().length() > present.value().length()) {
                     throw LockAllowance.exceeded(cache, "an update must not enlarge a lock");
                 }
                 boolean setsExpiry = present == null || (isMarked(present) && !update.keepsExpiry());
@@ -52,18 +51,18 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
     }
 
     static boolean isMarked(Body value) {
-        return Representation.of(value).storedType().endsWith(Marks.CACHE);
+        return Representation.of(value).marks().isCacheEntry();
     }
 
-    private static Body marked(Body body, boolean hasOwnTtl) {
-        return Representation.retyped(body, type -> marked(type, hasOwnTtl));
+    static Body marked(Body body, boolean hasOwnTtl) {
+        return Representation.marked(body, marked(Representation.of(body).marks(), hasOwnTtl));
     }
 
-    static String marked(String contentType, boolean hasOwnTtl) {
-        String marked = Marks.ofCacheEntry(contentType, hasOwnTtl);
-        if (marked.length() > Body.MAX_CONTENT_TYPE) {
+    static Marks marked(Marks requested, boolean hasOwnTtl) {
+        Marks marked = requested.asCacheEntry(new Marks.CacheEntry(hasOwnTtl));
+        if (!marked.fits()) {
             throw new Problem(Kind.BAD_REQUEST, "in a cache, Content-Type must be at most "
-                    + (Body.MAX_CONTENT_TYPE - Marks.CACHE.length()) + " bytes");
+                    + marked.maxMediaTypeLength() + " bytes");
         }
         return marked;
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Body;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Refused;
@@ -50,13 +49,14 @@ record FormerCacheUpdate(Mutation.Function update, @Nullable Boolean expectsCach
     @Override
     public Mutation.Next apply(@Nullable Body present) {
         boolean isMarked = present != null && CacheWrites.isMarked(present);
-        boolean hasCacheExpiry = present != null && Marks.hasCacheExpiry(Representation.of(present).storedType());
+        boolean hasCacheExpiry = present != null && Representation.of(present).marks().hasCacheExpiry();
         if (expectsCacheExpiry != null && expectsCacheExpiry != hasCacheExpiry) {
             return new Mutation.Next.None(new WrongAssumption());
         }
         Mutation.Next next = update.apply(present);
         return isMarked && next instanceof Mutation.Next.Value(var body, int changes)
-                ? new Mutation.Next.Value(Representation.retyped(body, Marks::withoutCache), changes)
+                ? new Mutation.Next.Value(Representation.marked(body, Representation.of(body).marks().asPlain()),
+                        changes)
                 : next;
     }
 

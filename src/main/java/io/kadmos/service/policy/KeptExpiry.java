@@ -35,7 +35,7 @@ record KeptExpiry(KeyOperations store) {
             try {
                 return new Mutation.Next.Value(present == null
                         ? value
-                        : new Body(typeAfter(Representation.of(present).storedType(), value.contentType()),
+                        : new Body(marksAfter(Representation.of(present).marks(), value.contentType()).stored(),
                                 value.contentEncoding(), value.value()));
             } catch (Problem problem) {
                 return new Mutation.Next.None(new CheckedUpdate.Violation(problem));
@@ -75,25 +75,25 @@ record KeptExpiry(KeyOperations store) {
     }
 
     private static Write replacing(Body present, Write write, Content content, boolean isInCache) {
-        String type = typeAfter(Representation.of(present).storedType(), content.contentType());
+        Marks marks = marksAfter(Representation.of(present).marks(), content.contentType());
         if (isInCache) {
             return write.with(new Write.Upload(
-                    new Content(type, content.contentEncoding(), content.length(), content.bytes())));
+                    new Content(marks.stored(), content.contentEncoding(), content.length(), content.bytes())));
         }
         WriteOptions options = write.options();
-        return Marks.hasCacheExpiry(type)
+        return marks.hasCacheExpiry()
                 ? write.with(new WriteOptions(options.conditions(), options.idempotencyKey(), null))
                 : write;
     }
 
     /** A lock is exempt from caches and histories, so its expiry must not pass to a value that is not. */
-    static String typeAfter(String present, String requested) {
-        if (present.endsWith(Marks.LOCK)) {
+    static Marks marksAfter(Marks present, String requested) {
+        if (present.isLock()) {
             throw new Problem(Kind.UNSUITABLE_VALUE, "the key holds a lock, whose expiry a put cannot keep; renew or"
                     + " release the lock instead");
         }
-        return present.endsWith(Marks.CACHE)
-                ? CacheWrites.marked(requested, !Marks.hasCacheExpiry(present))
-                : requested;
+        return present.isCacheEntry()
+                ? CacheWrites.marked(Marks.parse(requested), !present.hasCacheExpiry())
+                : Marks.parse(requested);
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Gatherers;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.Read;
@@ -23,7 +24,6 @@ import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.LockMark;
 
 /**
  * Limits the locks for which a prefix has no space: all locks in a cache, which never evicts them, and those that do
@@ -121,7 +121,7 @@ final class LockAllowance {
     private boolean isHeld(Grant grant, Requester reader) {
         try (var found = store.read(reader, grant.key, Consistency.LINEARIZABLE)) {
             return found.get().map(Read.Value::body)
-                    .filter(body -> LockMark.isOn(body) && Quotas.size(grant.key, body) == grant.bytes).isPresent();
+                    .filter(body -> Marks.isLock(body) && Quotas.size(grant.key, body) == grant.bytes).isPresent();
         }
     }
 

@@ -113,7 +113,7 @@ public final class TransactionReview implements AutoCloseable {
         boolean hasOwnTtl = put.timeToLive() != null;
         return new Step.Put(put.key(),
                 policy.isCache()
-                        ? Representation.retyped(put.body(), type -> CacheWrites.marked(type, hasOwnTtl))
+                        ? CacheWrites.marked(put.body(), hasOwnTtl)
                         : put.body(),
                 hasOwnTtl ? put.timeToLive() : policy.defaultTtl(), false);
     }
@@ -123,21 +123,22 @@ public final class TransactionReview implements AutoCloseable {
             throw new Problem(Kind.UNSUITABLE_VALUE, "the key must exist to keep its expiry; compare it with"
                     + " \"ifMatch\" to run \"else\" instead");
         }
-        Body marked = Representation.retyped(put.body(), type -> KeptExpiry.typeAfter(present.contentType(), type));
+        Body marked = Representation.marked(put.body(),
+                KeptExpiry.marksAfter(Marks.parse(present.contentType()), put.body().contentType()));
         if (policy != null && policy.isCache()) {
             return new Step.Put(put.key(), marked, null, true);
         }
-        return Marks.hasCacheExpiry(present.contentType()) ? withNewExpiry(policy, put) : put;
+        return Marks.parse(present.contentType()).hasCacheExpiry() ? withNewExpiry(policy, put) : put;
     }
 
     /** A value that has the right bytes is written again only to remove the expiry that a cache gave it. */
     private Step sameBytes(Policy policy, Step.Put put, Found present) {
-        if (present.bytes() == put.body().value().length() && !present.contentType().endsWith(Marks.LOCK)) {
+        if (present.bytes() == put.body().value().length() && !Marks.parse(present.contentType()).isLock()) {
             try (var read = rules.store().read(requester, put.key(), Consistency.LINEARIZABLE)) {
                 Body stored = read.get().filter(value -> value.version().equals(present.version()))
                         .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CONFLICT)).body();
                 if (stored.value().equals(put.body().value())) {
-                    return Marks.hasCacheExpiry(stored.contentType())
+                    return Marks.parse(stored.contentType()).hasCacheExpiry()
                             ? withNewExpiry(policy, put)
                             : new Step.Keep(put.key(), stored);
                 }
@@ -177,7 +178,7 @@ public final class TransactionReview implements AutoCloseable {
         for (int i = 0; i < steps.size(); i++) {
             Found present = draft.values().get(steps.get(i).key());
             Policy policy = policies.of(steps.get(i).key());
-            if (isWrite(steps.get(i)) && present != null && !present.contentType().endsWith(Marks.LOCK)
+            if (isWrite(steps.get(i)) && present != null && !Marks.parse(present.contentType()).isLock()
                     && policy != null && policy.keepsHistory()) {
                 TransactionPart part = TransactionPart.ofStep(draft.isThen(), i);
                 replaced.put(part, part.check(() -> archivable(policy, present)));

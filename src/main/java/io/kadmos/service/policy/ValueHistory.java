@@ -42,7 +42,6 @@ import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
 
 /** Runs an {@link ArchivingWrite} on the thread of a request. Archived values are ordinary keys. Thread-safe. */
@@ -158,7 +157,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
             throw refusal;
         }
         return write.with(CheckedUpdate.of(update, (_, next) -> {
-            if (!LockMark.isOn(next)) {
+            if (!Marks.isLock(next)) {
                 throw refusal;
             }
             return next;
@@ -202,7 +201,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
          */
         private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
             Representation of = Representation.of(value.body());
-            String type = Marks.ofCopy(of.storedType());
+            String type = of.marks().asPlain().stored();
             try (InputStream bytes = large.open(write.requester(), value.body())) {
                 return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), "PUT",
                         WriteOptions.NONE.withTimeToLive(timeToLive), Manifest.isIn(value.body())

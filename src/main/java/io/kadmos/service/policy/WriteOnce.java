@@ -26,7 +26,6 @@ import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.LockMark;
 import io.kadmos.service.value.Representation;
 import io.kadmos.service.value.Update;
 
@@ -82,7 +81,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
                 return new PreconditionFailed(Optional.of(value.version()));
             }
             int stored = Representation.of(value.body()).length();
-            if ((length < 0 || length == stored) && !LockMark.isOn(value.body())) {
+            if ((length < 0 || length == stored) && !Marks.isLock(value.body())) {
                 MessageDigest present = OperationIds.sha256();
                 large.read(write.requester(), value.body(), 0, stored, present::update);
                 if (MessageDigest.isEqual(present.digest(), sent.getMessageDigest().digest())) {
@@ -96,7 +95,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
     /** A value that has the right bytes is written again only to remove the expiry that a cache gave it. */
     private WriteOutcome keep(Write write, Read.Value value) throws IOException {
-        if (!Marks.hasCacheExpiry(Representation.of(value.body()).storedType())) {
+        if (!Representation.of(value.body()).marks().hasCacheExpiry()) {
             return unchanged(value);
         }
         WriteOutcome outcome = store.write(write.with(Conditions.NONE.andUnchanged(Optional.of(value.version())))

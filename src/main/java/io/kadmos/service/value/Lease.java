@@ -2,7 +2,6 @@ package io.kadmos.service.value;
 
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Body;
@@ -15,8 +14,6 @@ import io.kadmos.problem.Problem.Kind;
  * request that names a lease can therefore never act on a later acquisition, not even one of the same holder.
  */
 public record Lease(String text) {
-
-    private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}");
 
     public Lease(long bits) {
         this(HexFormat.of().toHexDigits(bits));
@@ -32,22 +29,16 @@ public record Lease(String text) {
     }
 
     public static boolean isWellFormed(String text) {
-        return FORM.matcher(text).matches();
+        return Marks.isLease(text);
     }
 
     /** The lease of a value, if it is a lock that has one. */
     public static Optional<Lease> of(@Nullable Body value) {
-        return value == null ? Optional.empty() : Marks.lease(value.contentType()).map(Lease::new);
+        return value == null ? Optional.empty() : Marks.parse(value.contentType()).lease().map(Lease::new);
     }
 
     /** Whether a value is the lock that was acquired with this lease. */
     public boolean isOn(@Nullable Body value) {
-        return of(value).filter(this::equals).isPresent();
-    }
-
-    /** The content type to store for a lock with this lease; empty if it would be too long. */
-    public Optional<String> addTo(String contentType) {
-        return Optional.of(Marks.ofLeasedLock(contentType, text))
-                .filter(marked -> marked.length() < Body.MAX_CONTENT_TYPE);
+        return value != null && Marks.parse(value.contentType()).holdsLease(text);
     }
 }

@@ -11,7 +11,6 @@ import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -54,8 +53,7 @@ public record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
         }
         return merged.length() > maxValueBytes
                 ? new Next.None(Cause.TOO_LARGE)
-                : new Next.Value(
-                        new Body(Marks.withoutFileTime(present.contentType()), present.contentEncoding(), merged));
+                : new Next.Value(Update.changed(present, merged));
     }
 
     /** The function MergePatch of RFC 7396 §2. The parser bounds how deep both are. */

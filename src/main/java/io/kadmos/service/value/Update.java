@@ -45,7 +45,7 @@ public sealed interface Update extends Function
             try {
                 long sum = Math.addExact(summand, present == null ? 0 : number(text(present)));
                 Bytes value = Bytes.wrap(Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
-                return new Next.Value(present == null ? new Body(TEXT, value) : with(present, value));
+                return new Next.Value(present == null ? new Body(TEXT, value) : changed(present, value));
             } catch (NumberFormatException e) {
                 return new Next.None(Cause.NOT_A_NUMBER);
             } catch (ArithmeticException e) {
@@ -93,7 +93,7 @@ public sealed interface Update extends Function
             }
             byte[] all = Arrays.copyOf(present.value().array(), length + more.value().length());
             System.arraycopy(more.value().array(), 0, all, length, more.value().length());
-            return new Next.Value(with(present, Bytes.wrap(all)));
+            return new Next.Value(changed(present, Bytes.wrap(all)));
         }
     }
 
@@ -126,7 +126,9 @@ public sealed interface Update extends Function
         };
     }
 
-    private static Body with(Body present, Bytes value) {
-        return new Body(Marks.withoutFileTime(present.contentType()), present.contentEncoding(), value);
+    /** A value with other bytes, which has lost its file time. */
+    static Body changed(Body present, Bytes value) {
+        return new Body(Marks.parse(present.contentType()).withoutFileTime().stored(), present.contentEncoding(),
+                value);
     }
 }

@@ -6,6 +6,6 @@ final class EvictionWithoutExpiryMutant {
     private EvictionWithoutExpiryMutant() {}
 
     static boolean isEvictable(Summary row) {
-        return row.contentType().endsWith(Marks.CACHE);
+        return Marks.parse(row.contentType()).isCacheEntry();
     }
 }

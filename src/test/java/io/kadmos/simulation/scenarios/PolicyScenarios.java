@@ -19,7 +19,6 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.Version;
@@ -41,7 +40,7 @@ import io.kadmos.simulation.script.ScriptedScenario;
 public final class PolicyScenarios {
 
     static final String CACHE = "cache/";
-    static final String MARKED = "a/b" + Marks.CACHE;
+    static final String MARKED = "a/b;kadmos-cache=1";
     static final Duration YEAR = Duration.ofDays(365);
     static final Call CALL = Call.within(Duration.ofSeconds(5));
 
