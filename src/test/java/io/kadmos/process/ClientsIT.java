@@ -192,8 +192,8 @@ final class ClientsIT {
     }
 
     @Test
-    void aNodeOfTheLastReleaseServesTheOldOperationsAndIsDetectedForTheNewOnes() throws Exception {
-        Tool.Result build = Tool.named("bash").run(".ci/previous-release");
+    void aNodeWithoutTransactionsServesTheOldOperationsAndIsDetectedForTheNewOnes() throws Exception {
+        Tool.Result build = Tool.named("bash").run(".ci/previous-release", "0.4.0");
         assertThat(build.status()).as(build.output()).isZero();
         int port = FreePorts.draw();
         String url = "http://127.0.0.1:" + port;
