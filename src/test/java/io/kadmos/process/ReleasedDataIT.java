@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -29,9 +30,11 @@ import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import io.kadmos.http.RunningGateway;
+
 /**
- * Tests that the data directory and the backup written by each release open without loss. The release exported the
- * backup just before it was killed, so the backup also describes the data directory. See developing.md for how to add a
+ * Tests that the data directory and the backup written by each release open without loss. The release was killed, and
+ * its backup has exactly the keys that it would serve from the data directory. See developing.md for how to add a
  * release.
  */
 @Tag("long")
@@ -39,6 +42,9 @@ final class ReleasedDataIT {
 
     private static final Path RELEASES = Path.of("src/test/resources/releases");
     private static final String POLICIES = "policies.yaml";
+    private static final String RESULT = "transaction-result.json";
+    /** An import removes this mark. */
+    private static final Pattern LEASE = Pattern.compile(";kadmos-lease=(\\w+)");
     private static final List<String> SETTINGS = List.of("--kadmos.peer.bind-host=127.0.0.1",
             "--kadmos.cluster.secret=" + ProcessCluster.SECRET, "--kadmos.http.request-deadline=20s");
 
@@ -55,6 +61,10 @@ final class ReleasedDataIT {
 
     static List<Path> releasesBeforeValueFiles() {
         return Stream.of("0.1.0", "0.2.0", "0.3.0").map(RELEASES::resolve).toList();
+    }
+
+    static List<Path> releasesWithTransactions() throws IOException {
+        return releases().stream().filter(release -> Files.exists(release.resolve(RESULT))).toList();
     }
 
     @ParameterizedTest
@@ -75,6 +85,10 @@ final class ReleasedDataIT {
             assertThat(node.get("retried").body()).as("after a retry of an earlier write").isEqualTo("second");
             assertThat(listing(node)).containsExactlyInAnyOrderElementsOf(expected.keySet());
             verifyEachKind(release, node);
+            if (releasesWithTransactions().contains(release)) {
+                node.awaitMetric("kadmos_transaction_aborts_total\\S* [1-9]"); // the one that was open
+                new ReleasedValues(node).verifyLease(lease(expected));
+            }
             assertThat(node.data().resolve("identity")).hasContent(identity);
         }
     }
@@ -94,10 +108,36 @@ final class ReleasedDataIT {
             expected.forEach((key, entry) -> {
                 ObjectNode found = Objects.requireNonNull(imported.get(key));
                 assertThat(Duration.between(expiry(entry), expiry(found)).abs().toMinutes()).isZero();
+                entry.put("contentType", LEASE.matcher(entry.get("contentType").asString()).replaceFirst(""));
                 assertThat(found.remove(List.of("etag", "expiresAt")))
                         .isEqualTo(entry.remove(List.of("etag", "expiresAt")));
             });
             verifyEachKind(release, node);
+            if (releasesWithTransactions().contains(release)) {
+                new ReleasedValues(node).verifyRestoredLease(lease(entries(backup)));
+            }
+        }
+    }
+
+    /** A stored result expires after minutes, so the node's clock is set back to the time of the backup. */
+    @ParameterizedTest
+    @MethodSource("releasesWithTransactions")
+    void aRetryGetsTheStoredResultOfItsTransaction(Path release) throws Exception {
+        unzip(release.resolve("data.zip"), directory.resolve("data"));
+        Instant then = Instant.parse(json.readTree(backup(release).lines().findFirst().orElseThrow()).get("startedAt")
+                .asString());
+        String[] settings = Stream.concat(SETTINGS.stream(), Stream.of("--kadmos.storage.engine=rocksdb",
+                "--kadmos.node.name=alice", "--kadmos.node.data-dir=" + directory.resolve("data"),
+                "--kadmos.storage.high-watermark=100%")).toArray(String[]::new);
+        try (RunningGateway node = RunningGateway.startWith(ShiftedClock.startingAt(then), settings)) {
+            HttpResponse<String> retry = node.send("POST", "/txn", """
+                    {"if":[{"key":"txn/a","ifNoneMatch":"*"}],"else":[{"get":"txn/a"},{"get":"txn/b"},
+                      {"put":"txn/a","text":"three"},{"get":"txn/a"},{"delete":"txn/c"},{"get":"txn/c"}]}""",
+                    "Idempotency-Key: once");
+
+            assertThat(retry.statusCode()).isEqualTo(412);
+            assertThat(retry.headers().firstValue("Idempotent-Replayed")).hasValue("true");
+            assertThat(json.readTree(retry.body())).isEqualTo(json.readTree(release.resolve(RESULT)));
         }
     }
 
@@ -156,14 +196,22 @@ final class ReleasedDataIT {
         if (!releasesBeforeValueFiles().contains(release)) {
             new ReleasedValues(node).verify();
         }
+        if (releasesWithTransactions().contains(release)) {
+            new ReleasedValues(node).verifyUnfinishedTransactions();
+        }
+    }
+
+    private static String lease(Map<String, ObjectNode> entries) {
+        return LEASE.matcher(Objects.requireNonNull(entries.get("lock/leased")).get("contentType").asString())
+                .results().findFirst().orElseThrow().group(1);
     }
 
     /** A 0.1.0 directory has no key index, and listings are rejected until the node has built one. */
     private List<String> listing(ProcessNode node) throws Exception {
-        HttpResponse<String> page = node.get("");
+        HttpResponse<String> page = node.get("?limit=1000");
         for (int attempt = 0; page.statusCode() == 503 && attempt < 600; attempt++) {
             Thread.sleep(100);
-            page = node.get("");
+            page = node.get("?limit=1000");
         }
         return json.readTree(page.body()).get("keys").valueStream().map(key -> key.get("key").asString()).toList();
     }

@@ -42,6 +42,31 @@ final class ReleasedValues {
         assertThat(send("UNLOCK", "/kv/lock/held", "{\"ID\":\"holder\"}").statusCode()).isEqualTo(200);
     }
 
+    /** The release was killed while one transaction was open, and another had committed but still held its locks. */
+    void verifyUnfinishedTransactions() throws Exception {
+        for (int index = 100; index < 200; index++) {
+            expectValue("txn/open/" + index, "before");
+            expectValue("txn/committed/" + index, "after the commit");
+        }
+        assertThat(node.get("txn/open/absent").statusCode()).isEqualTo(404);
+        assertThat(node.post("/txn", "{\"then\":[{\"delete\":\"txn/open/100\"},{\"delete\":\"txn/committed/100\"}]}")
+                .statusCode()).isEqualTo(200);
+    }
+
+    /** The holder can renew and release its lease. */
+    void verifyLease(String lease) throws Exception {
+        assertThat(send("LOCK", "/kv/lock/leased?lease&ttl=1h", "another holder").statusCode()).isEqualTo(423);
+        assertThat(send("POST", "/kv/lock/leased?ttl=1h&renew=" + lease, "").statusCode()).isEqualTo(200);
+        assertThat(send("POST", "/kv/lock/leased?unlock=" + lease, "").statusCode()).isEqualTo(200);
+        assertThat(node.get("lock/leased").statusCode()).isEqualTo(404);
+    }
+
+    /** A restored lock is still held, but its lease has ended. */
+    void verifyRestoredLease(String lease) throws Exception {
+        assertThat(send("LOCK", "/kv/lock/leased?lease&ttl=1h", "another holder").statusCode()).isEqualTo(423);
+        assertThat(send("POST", "/kv/lock/leased?ttl=1h&renew=" + lease, "").statusCode()).isEqualTo(412);
+    }
+
     private void verifyValueFiles() throws Exception {
         expectValue("body/in-blob-file", lines('a', 5_000));
         expectValue("file/in-table", lines('b', 30_000));
