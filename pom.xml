@@ -59,6 +59,7 @@
         <error-prone.version>2.54.0</error-prone.version>
         <nullaway.version>0.14.4</nullaway.version>
         <spotless.version>3.12.0</spotless.version>
+        <japicmp.version>0.27.0</japicmp.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
         <!-- The last Checkstyle that runs on Java 17, which Maven itself may be using; later versions require 21. -->
         <checkstyle.version>12.3.1</checkstyle.version>
@@ -991,6 +992,59 @@
                                     </artifactItems>
                                     <outputDirectory>${project.build.directory}/tools</outputDirectory>
                                     <stripVersion>true</stripVersion>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!--
+          Fails if a program that was written against the released Java client would no longer compile or link. It needs
+          that jar in the property released.client.jar, so run it with ".ci/run client-api".
+        -->
+        <profile>
+            <id>client-api</id>
+            <build>
+                <plugins>
+                    <!-- The Maven plugin of japicmp would look for the node's jar in a repository. -->
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <version>${exec-plugin.version}</version>
+                        <dependencies>
+                            <dependency>
+                                <groupId>com.github.siom79.japicmp</groupId>
+                                <artifactId>japicmp</artifactId>
+                                <version>${japicmp.version}</version>
+                            </dependency>
+                        </dependencies>
+                        <executions>
+                            <execution>
+                                <id>japicmp</id>
+                                <configuration>
+                                    <mainClass>japicmp.JApiCmp</mainClass>
+                                    <includeProjectDependencies>false</includeProjectDependencies>
+                                    <includePluginDependencies>true</includePluginDependencies>
+                                    <blockSystemExit>true</blockSystemExit>
+                                    <arguments>
+                                        <argument>--old</argument>
+                                        <argument>${released.client.jar}</argument>
+                                        <argument>--new</argument>
+                                        <argument>${client.folder}/${client.name}.jar</argument>
+                                        <!-- For the excluded types that a compared class extends. -->
+                                        <argument>--old-classpath</argument>
+                                        <argument>${released.client.jar}</argument>
+                                        <argument>--new-classpath</argument>
+                                        <argument>${client.folder}/${client.name}.jar</argument>
+                                        <argument>--include</argument>
+                                        <argument>io.kadmos.client</argument>
+                                        <argument>--exclude</argument>
+                                        <argument>io.kadmos.client.internal</argument>
+                                        <argument>--only-modified</argument>
+                                        <argument>--error-on-binary-incompatibility</argument>
+                                        <argument>--error-on-source-incompatibility</argument>
+                                    </arguments>
                                 </configuration>
                             </execution>
                         </executions>
