@@ -74,7 +74,7 @@ public final class KeyValueService {
             if (small.filter(TerraformStates::isLock).isPresent()) {
                 var _ = states.requireNoState(requester, key);
             }
-            return write(new Write(requester, key, "PUT", options, small.isPresent()
+            return write(new Write(requester, key, Write.Kind.PUT, options, small.isPresent()
                     ? new Write.Put(new Body(content.contentType(), content.contentEncoding(), small.get()))
                     : new Write.Upload(
                             new Content(content.contentType(), content.contentEncoding(), content.length(), body))));
@@ -85,14 +85,14 @@ public final class KeyValueService {
     public Written update(Requester requester, Key key, Update update, boolean keepsExpiry, WriteOptions options)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key).write(
-                () -> write(new Write(requester.whileAllowed(Action.UPDATE, key), key, update.kind(), options,
+                () -> write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.of(update), options,
                         new Write.Apply(update, keepsExpiry))));
     }
 
     /** Deletes a key, which need not exist. */
     public Written delete(Requester requester, Key key, WriteOptions options) throws IOException {
         return new AuditedOperation(requester, Action.DELETE, key).write(() -> write(
-                new Write(requester.whileAllowed(Action.DELETE, key), key, "DELETE", options, new Write.Delete())));
+                new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options, new Write.Delete())));
     }
 
     /**
@@ -102,7 +102,7 @@ public final class KeyValueService {
      */
     Written mark(Requester requester, Action action, Key folder, @Nullable String type, WriteOptions options)
             throws IOException {
-        Write write = new Write(requester.whileAllowed(action, folder), folder, Write.MARKER, options,
+        Write write = new Write(requester.whileAllowed(action, folder), folder, Write.Kind.MARKER, options,
                 type == null ? new Write.Delete() : new Write.Put(new Body(type, Bytes.EMPTY)));
         return new AuditedOperation(requester, action, folder, type == null ? "DELETE" : "PUT")
                 .write(() -> write(write));
@@ -116,8 +116,8 @@ public final class KeyValueService {
     public PendingOperation<Written> beginWrite(Requester requester, Key key, @Nullable Body value,
             WriteOptions options, CompletableFuture<?> turn) {
         Write write = value == null
-                ? new Write(requester.whileAllowed(Action.DELETE, key), key, "DELETE", options, new Write.Delete())
-                : new Write(requester.whileAllowed(Action.PUT, key), key, "PUT", options, new Write.Put(value));
+                ? new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options, new Write.Delete())
+                : new Write(requester.whileAllowed(Action.PUT, key), key, Write.Kind.PUT, options, new Write.Put(value));
         return new AuditedOperation(requester, value == null ? Action.DELETE : Action.PUT, key)
                 .beginWrite(turn, () -> policies.begin(write)
                         .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent())));

@@ -110,7 +110,7 @@ public final class LeaseService {
     public Written renew(Requester requester, Key key, Lease lease, Duration timeToLive, Conditions conditions)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
-            WriteOutcome outcome = store.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, "RENEW",
+            WriteOutcome outcome = store.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RENEW,
                     new WriteOptions(conditions, Optional.empty(), timeToLive),
                     new Write.Apply(new Renew(lease), false)));
             if (outcome instanceof Refused) {
@@ -143,7 +143,7 @@ public final class LeaseService {
         try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             held = found.get().filter(value -> lease.isOn(value.body())).map(Read.Value::version);
         }
-        WriteOutcome outcome = store.write(new Write(requester, key, "RELEASE", new WriteOptions(
+        WriteOutcome outcome = store.write(new Write(requester, key, Write.Kind.RELEASE, new WriteOptions(
                 held.isPresent() ? conditions.andUnchanged(held) : Conditions.NEVER, Optional.of(lease.text()), null),
                 new Write.Delete()));
         if (outcome instanceof PreconditionFailed && held.isEmpty()) {

@@ -116,7 +116,7 @@ public final class LockService {
             throws IOException {
         requester.principal().require(Action.UPDATE, key);
         Acquire acquisition = new Acquire(holder, marks);
-        WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.LOCK,
+        WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK,
                 options, new Write.Apply(acquisition, options.timeToLive() == null)));
         if (outcome instanceof Written written) {
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
@@ -180,7 +180,7 @@ public final class LockService {
 
     private WriteOutcome delete(Requester requester, Key key, WriteOptions options, Optional<Version> read)
             throws IOException {
-        return policies.write(new Write(requester, key, "UNLOCK", options.with(options.conditions().andUnchanged(read)),
+        return policies.write(new Write(requester, key, Write.Kind.UNLOCK, options.with(options.conditions().andUnchanged(read)),
                 new Write.Delete()));
     }
 

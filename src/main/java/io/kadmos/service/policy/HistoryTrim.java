@@ -197,7 +197,8 @@ final class HistoryTrim {
     }
 
     private WriteOutcome delete(Found copy) {
-        return store.begin(new Write(Requester.NODE, copy.key(), "DELETE", WriteOptions.NONE, new Write.Delete()))
+        return store.begin(new Write(Requester.NODE, copy.key(), Write.Kind.DELETE, WriteOptions.NONE,
+                new Write.Delete()))
                 .await();
     }
 

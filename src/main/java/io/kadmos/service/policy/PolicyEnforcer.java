@@ -136,7 +136,7 @@ public final class PolicyEnforcer {
         if (write.options().keepsExpiry() && write.change() instanceof Write.Upload(var content)) {
             return new KeptExpiry(store).upload(write, content, policy != null && policy.isCache(), writer);
         }
-        WriteOutcome outcome = write.change() instanceof Write.Apply update && !write.kind().equals(Write.LOCK)
+        WriteOutcome outcome = write.change() instanceof Write.Apply update && write.kind() != Write.Kind.LOCK
                 && (policy == null || !policy.isCache())
                         ? FormerCacheUpdate.write(write, update, writer)
                         : writer.write(write);
@@ -147,8 +147,8 @@ public final class PolicyEnforcer {
     }
 
     private WriteOutcome write(Policy policy, Write write) throws IOException {
-        boolean isLock = write.kind().equals(Write.LOCK);
-        boolean isMarker = write.kind().equals(Write.MARKER);
+        boolean isLock = write.kind() == Write.Kind.LOCK;
+        boolean isMarker = write.kind() == Write.Kind.MARKER;
         if (policy.keepsHistory() && !isLock && !isMarker) {
             return history.write(policy, write);
         }

@@ -96,7 +96,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
     /** Copies the value of a key that a transaction holds. It must not be large. @throws Problem if that fails */
     void save(Policy policy, Requester requester, Key key) {
-        try (Steps steps = new Steps(policy, new Write(requester, key, "PUT", WriteOptions.NONE, new Write.Delete()));
+        try (Steps steps = new Steps(policy, new Write(requester, key, Write.Kind.PUT, WriteOptions.NONE, new Write.Delete()));
                 var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
                 if (!(outcome instanceof Written)) {
@@ -203,7 +203,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
             Representation of = Representation.of(value.body());
             String type = of.marks().asPlain().stored();
             try (InputStream bytes = large.open(write.requester(), value.body())) {
-                return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), "PUT",
+                return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), Write.Kind.PUT,
                         WriteOptions.NONE.withTimeToLive(timeToLive), Manifest.isIn(value.body())
                                 ? new Write.Upload(new Content(type, of.contentEncoding(), -1, bytes))
                                 : new Write.Put(new Body(type, of.contentEncoding(), value.body().value()))));

@@ -24,7 +24,7 @@ public final class OperationIds {
     }
 
     OpId of(Write write) {
-        return write.options().idempotencyKey().map(given -> hash(given, write.kind(), write.key()))
+        return write.options().idempotencyKey().map(given -> hash(given, write.kind().text(), write.key()))
                 .orElseGet(() -> OpId.once(next.getAndIncrement()));
     }
 

@@ -7,18 +7,47 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.value.MergePatch;
+import io.kadmos.service.value.Update;
 
-/**
- * A client's write of one key.
- *
- * @param kind its name in operation IDs, which never changes, because a retry may reach a node of another version
- */
-public record Write(Requester requester, Key key, String kind, WriteOptions options, Change change) {
+/** A client's write of one key. */
+public record Write(Requester requester, Key key, Kind kind, WriteOptions options, Change change) {
 
-    /** The kind of a write that acquires a lock. */
-    public static final String LOCK = "LOCK";
-    /** The kind of a write with which a copy or move keeps its state in the marker of a folder. */
-    public static final String MARKER = "MARKER";
+    /**
+     * What the client has asked for. The policies decide every kind except {@link #RENEW} and {@link #RELEASE}, because
+     * no policy may end a lease. An import skips them too: it restores values as they were, and is not a {@code Write}.
+     */
+    public enum Kind {
+
+        PUT("PUT"), DELETE("DELETE"),
+        // The atomic updates
+        ADD("Add"), APPEND("Append"), TOUCH("Touch"), MERGE_PATCH("MergePatch"),
+        // Locks, and the requests that name a lease
+        LOCK("LOCK"), UNLOCK("UNLOCK"), RENEW("RENEW"), RELEASE("RELEASE"),
+        /** A copy or move keeps its state in the marker of a folder. */
+        MARKER("MARKER");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        /** The kind of an atomic update. */
+        public static Kind of(Update update) {
+            return switch (update) {
+                case Update.Add _ -> ADD;
+                case Update.Append _ -> APPEND;
+                case Update.Touch _ -> TOUCH;
+                case MergePatch _ -> MERGE_PATCH;
+            };
+        }
+
+        /** The name in operation IDs. It never changes, because a retry may reach a node of another version. */
+        String text() {
+            return text;
+        }
+    }
 
     public Write with(WriteOptions others) {
         return new Write(requester, key, kind, others, change);

@@ -116,16 +116,6 @@ public sealed interface Update extends Function
         NOT_A_NUMBER, OVERFLOW, TOO_LARGE, OTHER_ENCODING, ABSENT, NOT_JSON
     }
 
-    /** Its name in operation ids. It never changes: a retry may come to a node of another release. */
-    default String kind() {
-        return switch (this) {
-            case Add _ -> "Add";
-            case Append _ -> "Append";
-            case Touch _ -> "Touch";
-            case MergePatch _ -> "MergePatch";
-        };
-    }
-
     /** A value with other bytes, which has lost its file time. */
     static Body changed(Body present, Bytes value) {
         return new Body(Marks.parse(present.contentType()).withoutFileTime().stored(), present.contentEncoding(),
