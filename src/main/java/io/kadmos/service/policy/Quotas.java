@@ -3,7 +3,6 @@ package io.kadmos.service.policy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +48,10 @@ final class Quotas {
         return switch (write.change()) {
             case Write.Put(var body) -> write(policy, write, body.value().length());
             case Write.Upload(var content) -> {
-                try (Claim claim = new Claim(policy, write)) {
-                    claim.check(Math.max(0, content.length()), false);
-                    yield store.write(write.with(CheckedUpload.of(content, content.contentType(), claim::check)));
+                try (Claim claim = claimOf(policy, write)) {
+                    CheckedUpload.Check check = (length, isComplete) -> claim.check(growth(write, length), isComplete);
+                    check.accept(Math.max(0, content.length()), false);
+                    yield store.write(write.with(CheckedUpload.of(content, content.contentType(), check)));
                 }
             }
             case Write.Apply update -> {
@@ -67,44 +67,44 @@ final class Quotas {
 
     /** Applies a write that stores a value of a known length. */
     WriteOutcome write(Policy policy, Write write, long length) throws IOException {
-        try (Claim claim = new Claim(policy, write)) {
-            claim.check(length, true);
+        try (Claim claim = claimOf(policy, write)) {
+            claim.check(growth(write, length), true);
             return store.write(write);
         }
     }
 
     /** Claims the growth of a prefix, and returns the action that ends the claim. @throws Problem if it does not fit */
     Runnable claim(Policy policy, long growth) {
-        if (growth <= 0) {
-            return () -> {};
+        Claim claim = new Claim(policy, policy.quotaBytes());
+        if (growth > 0) {
+            claim.check((_, _) -> growth, true);
         }
-        Claims all = claims.computeIfAbsent(policy.prefix(), _ -> new Claims());
-        long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
-        while (true) {
-            long ended = all.ended();
-            long used = used(policy);
-            require(policy, used, growth, policy.quotaBytes());
-            if (tryClaim(policy, growth, policy.quotaBytes() - used, ended, deadlineNanos)) {
-                return () -> all.end(growth);
-            }
+        return claim::close;
+    }
+
+    private Claim claimOf(Policy policy, Write write) {
+        Key source = write.options().movedFrom();
+        boolean isMoveWithin = source != null && source.text().startsWith(policy.prefix());
+        return new Claim(policy, policy.quotaBytes() * (isMoveWithin ? QUOTAS_FOR_MOVES : 1));
+    }
+
+    /** The replaced value is read only if the new value does not fit beside it, or has had to wait. */
+    private Growth growth(Write write, long length) {
+        long bytes = PrefixUsage.bytesOf(write.key(), length);
+        return (free, hasWaited) -> bytes <= free && !hasWaited ? bytes : bytes - replacedBytes(write);
+    }
+
+    private long replacedBytes(Write write) {
+        try (var found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE)) {
+            return size(write.key(), found.get().map(Read.Value::body).orElse(null));
         }
     }
 
-    /** Returns false after another claim has ended. @throws Problem at the deadline */
-    private boolean tryClaim(Policy policy, long bytes, long free, long ended, long deadlineNanos) {
-        try {
-            if (Objects.requireNonNull(claims.get(policy.prefix())).tryBegin(bytes, free, ended, deadlineNanos)) {
-                return true;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
-        }
-        if (deadlineNanos - System.nanoTime() <= 0) {
-            throw NodeCalls.overloaded().withDetail("other writes in progress may need the rest of the quota of "
-                    + policy.prefix());
-        }
-        return false;
+    /** The most that a write adds to the usage of its prefix. */
+    @FunctionalInterface
+    private interface Growth {
+
+        long bytes(long free, boolean hasWaited);
     }
 
     /** The claims on one prefix. Both sums only grow, so that a claim that ends during a check still counts. */
@@ -136,44 +136,50 @@ final class Quotas {
         }
     }
 
-    /** The bytes of one write. */
+    /** The bytes of one write or transaction. */
     private final class Claim implements AutoCloseable {
 
         private final Policy policy;
-        private final Write write;
-        private final Claims all;
         private final long limit;
+        private final Claims all;
         private long claimed;
 
-        Claim(Policy policy, Write write) {
-            Key source = write.options().movedFrom();
+        Claim(Policy policy, long limit) {
             this.policy = policy;
-            this.write = write;
+            this.limit = limit;
             this.all = claims.computeIfAbsent(policy.prefix(), _ -> new Claims());
-            this.limit = policy.quotaBytes()
-                    * (source != null && source.text().startsWith(policy.prefix()) ? QUOTAS_FOR_MOVES : 1);
         }
 
-        /** Checks the length of the value so far, and claims it if the value is complete. */
-        void check(long length, boolean isComplete) {
+        /** Checks the growth so far, and claims it if the value is complete. @throws Problem if it does not fit */
+        void check(Growth growth, boolean isComplete) {
             long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
-            long bytes = PrefixUsage.bytesOf(write.key(), length);
-            for (boolean isFirst = true; claimed == 0; isFirst = false) {
+            for (boolean hasWaited = false; claimed == 0; hasWaited = true) {
                 long ended = all.ended();
                 long used = used(policy);
-                long growth = isFirst && used + bytes <= limit ? bytes : bytes - replacedBytes();
-                require(policy, used, growth, limit);
-                if (!isComplete || growth <= 0) {
+                long bytes = growth.bytes(limit - used, hasWaited);
+                require(policy, used, bytes, limit);
+                if (!isComplete || bytes <= 0) {
                     return;
                 }
-                claimed = tryClaim(policy, growth, limit - used, ended, deadlineNanos) ? growth : 0;
+                claimed = tryClaim(bytes, limit - used, ended, deadlineNanos) ? bytes : 0;
             }
         }
 
-        private long replacedBytes() {
-            try (var found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE)) {
-                return size(write.key(), found.get().map(Read.Value::body).orElse(null));
+        /** Returns false after another claim has ended. @throws Problem at the deadline */
+        private boolean tryClaim(long bytes, long free, long ended, long deadlineNanos) {
+            try {
+                if (all.tryBegin(bytes, free, ended, deadlineNanos)) {
+                    return true;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
             }
+            if (deadlineNanos - System.nanoTime() <= 0) {
+                throw NodeCalls.overloaded().withDetail("other writes in progress may need the rest of the quota of "
+                        + policy.prefix());
+            }
+            return false;
         }
 
         @Override
