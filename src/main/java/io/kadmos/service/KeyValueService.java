@@ -72,7 +72,7 @@ public final class KeyValueService {
                         large.limit()::exceeded, admission)) {
             Optional<Bytes> small = body.readIfAtMost(results.maxValueBytes());
             if (small.filter(TerraformStates::isLock).isPresent()) {
-                var _ = states.requireNoState(requester, key);
+                states.requireNoState(requester, key);
             }
             return write(new Write(requester, key, Write.Kind.PUT, options, small.isPresent()
                     ? new Write.Put(new Body(content.contentType(), content.contentEncoding(), small.get()))

@@ -13,10 +13,8 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
-import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
-import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
@@ -31,6 +29,7 @@ import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Results;
 import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Lease;
@@ -48,12 +47,14 @@ public final class LeaseService {
     private final LockService locks;
     private final KeyOperations store;
     private final Results results;
+    private final ReadThenWrite releases;
     private final RandomGenerator random = new SecureRandom();
 
     LeaseService(LockService locks, KeyOperations store, GatewaySettings settings) {
         this.locks = locks;
         this.store = store;
         this.results = new Results(settings.maxValueBytes());
+        this.releases = new ReadThenWrite(store, MAX_ATTEMPTS);
     }
 
     /** The result of an acquisition, and the lease that the client has if the result is a success. */
@@ -123,33 +124,29 @@ public final class LeaseService {
     /** Deletes the lock. @throws Problem if the lease has ended in any other way than by such a release */
     public Written release(Requester requester, Key key, Lease lease, Conditions conditions) throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "UNLOCK").write(() -> {
-            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-                Written written = tryRelease(requester.whileAllowed(Action.UPDATE, key), key, lease, conditions);
-                if (written != null) {
-                    return written;
-                }
-            }
-            throw Outcomes.notApplied(NotApplied.Reason.OVERLOADED);
+            Write delete = new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RELEASE,
+                    new WriteOptions(conditions, Optional.of(lease.text()), null), new Write.Delete());
+            // The end of the lease takes precedence over the client's conditions, so each read evaluates both.
+            return results.written(releases.run(delete.requester(), key, Conditions.NONE,
+                    found -> release(delete, found.filter(value -> lease.isOn(value.body())))), true);
         });
     }
 
     /**
-     * The lease serves as the idempotency key. The delete is sent even if the lease has ended, because only a write
-     * recognizes a retry. Returns null if the key changed after it was read.
+     * The lease serves as the idempotency key. The delete is sent even if the lease has ended or a condition is false,
+     * because only a write recognizes a retry.
      */
-    private @Nullable Written tryRelease(Requester requester, Key key, Lease lease, Conditions conditions)
-            throws IOException {
-        Optional<Version> held;
-        try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
-            held = found.get().filter(value -> lease.isOn(value.body())).map(Read.Value::version);
+    private ReadThenWrite.Step release(Write delete, Optional<Read.Value> held) {
+        if (held.isPresent() && delete.options().conditions().hold(held.map(Read.Value::version))) {
+            return unchanged -> store.write(delete.with(unchanged));
         }
-        WriteOutcome outcome = store.write(new Write(requester, key, Write.Kind.RELEASE, new WriteOptions(
-                held.isPresent() ? conditions.andUnchanged(held) : Conditions.NEVER, Optional.of(lease.text()), null),
-                new Write.Delete()));
-        if (outcome instanceof PreconditionFailed && held.isEmpty()) {
-            throw lost();
-        }
-        return outcome instanceof PreconditionFailed && conditions.hold(held) ? null : results.written(outcome, true);
+        return _ -> {
+            WriteOutcome outcome = store.write(delete.with(Conditions.NEVER));
+            if (outcome instanceof PreconditionFailed failed) {
+                throw held.isEmpty() ? lost() : Outcomes.preconditionFailed(failed);
+            }
+            return outcome;
+        };
     }
 
     private static Problem lost() {

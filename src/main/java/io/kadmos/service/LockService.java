@@ -20,13 +20,11 @@ import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
-import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.KeyAudit;
@@ -38,6 +36,7 @@ import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Results;
 import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Lease;
@@ -62,6 +61,7 @@ public final class LockService {
     private final Admission admission;
     private final TerraformStates states;
     private final Results results;
+    private final ReadThenWrite releases;
 
     LockService(KeyOperations store, PolicyEnforcer policies, LargeValues large, Admission admission,
             GatewaySettings settings) {
@@ -70,6 +70,7 @@ public final class LockService {
         this.admission = admission;
         this.states = new TerraformStates(store, large);
         this.results = new Results(settings.maxValueBytes());
+        this.releases = new ReadThenWrite(store, MAX_ATTEMPTS);
     }
 
     /** The result of a lock request. */
@@ -79,7 +80,7 @@ public final class LockService {
     public record Done(Written written) implements Result {}
 
     /** There was no lock to release. */
-    public record Absent() implements Result {}
+    public record Absent() implements Result, Refused.Reason {}
 
     /** The key has another value. */
     public record Held(Body holder) implements Result, Refused.Reason {}
@@ -129,59 +130,51 @@ public final class LockService {
     public Reserved<Result> release(Requester requester, Key key, Bytes claim, WriteOptions options)
             throws IOException {
         requester.principal().require(Action.UPDATE, key);
-        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            Result result = claim.length() == 0
-                    ? tryForce(requester, key, options)
-                    : tryRelease(requester, key, claim, options.conditions());
-            if (result instanceof Done(var written)) {
-                requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
-            }
-            if (result != null) {
-                return reserve(requester, result);
-            }
+        boolean isForced = claim.length() == 0;
+        if (isForced) {
+            requireDelete(requester, key, "an UNLOCK without a body is a forced unlock");
         }
-        throw Outcomes.notApplied(NotApplied.Reason.OVERLOADED);
+        WriteOutcome outcome = releases.run(requester, key, options.conditions(), found -> isForced
+                ? forcedRelease(requester, key, options, found)
+                : releaseByHolder(requester, key, claim, options.conditions(), found));
+        if (outcome instanceof Refused(Result refusal)) {
+            return reserve(requester, refusal);
+        }
+        Written written = results.written(outcome, !isForced || options.idempotencyKey().isPresent());
+        requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
+        return reserve(requester, new Done(written));
     }
 
     /** Sends the delete even if a condition is false, because only the write recognizes a retry. */
-    private @Nullable Result tryForce(Requester requester, Key key, WriteOptions options) throws IOException {
-        requireDelete(requester, key, "an UNLOCK without a body is a forced unlock");
-        WriteOutcome outcome = delete(requester.whileAllowed(Action.DELETE, key), key, options,
-                states.requireNoState(requester, key));
-        return outcome instanceof PreconditionFailed(var current) && options.conditions().hold(current)
-                ? null
-                : new Done(results.written(outcome, options.idempotencyKey().isPresent()));
+    private ReadThenWrite.Step forcedRelease(Requester requester, Key key, WriteOptions options,
+            Optional<Read.Value> found) throws IOException {
+        states.requireNoState(requester, found);
+        return delete(requester.whileAllowed(Action.DELETE, key), key, options);
     }
 
-    /** Returns null if the key changed after it was read. */
-    private @Nullable Result tryRelease(Requester requester, Key key, Bytes claim, Conditions conditions)
-            throws IOException {
-        try (Reserved<Optional<Read.Value>> found = store.read(requester, key, Consistency.LINEARIZABLE)) {
-            Optional<Version> version = found.get().map(Read.Value::version);
-            if (!conditions.hold(version)) {
-                throw Outcomes.preconditionFailed(new PreconditionFailed(version));
-            }
-            if (version.isEmpty()) {
-                return new Absent();
-            }
-            Body stored = found.get().orElseThrow().body();
-            if (!Marks.isLock(stored)) {
-                requireDelete(requester, key, "the value was not created by LOCK");
-            }
-            if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
-                return new Held(stored);
-            }
-            WriteOutcome outcome = delete(
-                    requester.whileAllowed(Marks.isLock(stored) ? Action.UPDATE : Action.DELETE, key), key,
-                    WriteOptions.NONE, version);
-            return outcome instanceof PreconditionFailed ? null : new Done(results.written(outcome, true));
+    private ReadThenWrite.Step releaseByHolder(Requester requester, Key key, Bytes claim, Conditions conditions,
+            Optional<Read.Value> found) {
+        Optional<Version> version = found.map(Read.Value::version);
+        if (!conditions.hold(version)) {
+            return _ -> new PreconditionFailed(version);
         }
+        if (found.isEmpty()) {
+            return _ -> new Refused(new Absent());
+        }
+        Body stored = found.get().body();
+        if (!Marks.isLock(stored)) {
+            requireDelete(requester, key, "the value was not created by LOCK");
+        }
+        if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
+            return _ -> new Refused(new Held(stored));
+        }
+        return delete(requester.whileAllowed(Marks.isLock(stored) ? Action.UPDATE : Action.DELETE, key), key,
+                WriteOptions.NONE);
     }
 
-    private WriteOutcome delete(Requester requester, Key key, WriteOptions options, Optional<Version> read)
-            throws IOException {
-        return policies.write(new Write(requester, key, Write.Kind.UNLOCK, options.with(options.conditions().andUnchanged(read)),
-                new Write.Delete()));
+    private ReadThenWrite.Step delete(Requester requester, Key key, WriteOptions options) {
+        return unchanged -> policies
+                .write(new Write(requester, key, Write.Kind.UNLOCK, options.with(unchanged), new Write.Delete()));
     }
 
     private Reserved<Result> reserve(Requester requester, Result result) throws IOException {
@@ -194,7 +187,7 @@ public final class LockService {
     /** Checks a key before a delete that is meant to release a lock. @throws Problem if it holds a Terraform state */
     public void requireNoState(Requester requester, Key key) throws IOException {
         requester.principal().require(Action.DELETE, key);
-        var _ = states.requireNoState(requester, key);
+        states.requireNoState(requester, key);
     }
 
     /**

@@ -14,7 +14,6 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Marks;
-import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Read;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -53,13 +52,17 @@ record TerraformStates(KeyOperations store, LargeValues large) {
         return problem.with("ID", "none (" + problem.getMessage() + ")");
     }
 
-    /** The current version of a key. @throws Problem if the key holds a state */
-    Optional<Version> requireNoState(Requester requester, Key key) throws IOException {
+    /** Reads a key. @throws Problem if it holds a state */
+    void requireNoState(Requester requester, Key key) throws IOException {
         try (Reserved<Optional<Read.Value>> found = store.read(requester, key, Consistency.LINEARIZABLE)) {
-            if (found.get().isPresent() && isState(found.get().get().body(), requester)) {
-                throw visible(new Problem(Kind.UNSUITABLE_VALUE, MISCONFIGURATION));
-            }
-            return found.get().map(Read.Value::version);
+            requireNoState(requester, found.get());
+        }
+    }
+
+    /** Checks the value that a read has found. @throws Problem if it is a state */
+    void requireNoState(Requester requester, Optional<Read.Value> found) throws IOException {
+        if (found.isPresent() && isState(found.get().body(), requester)) {
+            throw visible(new Problem(Kind.UNSUITABLE_VALUE, MISCONFIGURATION));
         }
     }
 
