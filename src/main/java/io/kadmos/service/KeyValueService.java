@@ -85,8 +85,8 @@ public final class KeyValueService {
     public Written update(Requester requester, Key key, Update update, boolean keepsExpiry, WriteOptions options)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key).write(
-                () -> write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.of(update), options,
-                        new Write.Apply(update, keepsExpiry))));
+                () -> write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.of(update),
+                        keepsExpiry ? options.withKeptExpiry() : options, new Write.Apply(update))));
     }
 
     /** Deletes a key, which need not exist. */

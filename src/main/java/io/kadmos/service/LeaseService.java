@@ -113,7 +113,7 @@ public final class LeaseService {
         return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
             WriteOutcome outcome = store.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RENEW,
                     new WriteOptions(conditions, Optional.empty(), timeToLive),
-                    new Write.Apply(new Renew(lease), false)));
+                    new Write.Apply(new Renew(lease))));
             if (outcome instanceof Refused) {
                 throw lost();
             }

@@ -118,7 +118,7 @@ public final class LockService {
         requester.principal().require(Action.UPDATE, key);
         Acquire acquisition = new Acquire(holder, marks);
         WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK,
-                options, new Write.Apply(acquisition, options.timeToLive() == null)));
+                options, new Write.Apply(acquisition)));
         if (outcome instanceof Written written) {
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
         }

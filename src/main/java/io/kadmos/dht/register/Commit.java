@@ -26,7 +26,7 @@ public record Commit(OpId op, Conditions conditions, String contentType, String 
     /** The mutation that stores the manifest of the upload. */
     public Mutation storing(Body manifest) {
         return new Mutation(op, conditions, keepsExpiry
-                ? new Mutation.Effect.Update(_ -> new Mutation.Next.Value(manifest), timeToLive, true)
+                ? new Mutation.Effect.Update(_ -> new Mutation.Next.Value(manifest, Expiry.KEPT), timeToLive)
                 : new Mutation.Effect.Put(manifest, timeToLive));
     }
 }

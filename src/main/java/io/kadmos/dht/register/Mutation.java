@@ -25,7 +25,7 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
     public Optional<Duration> timeToLive() {
         return switch (effect) {
             case Effect.Put(_, var timeToLive) -> Optional.ofNullable(timeToLive);
-            case Effect.Update(_, var timeToLive, _) -> Optional.ofNullable(timeToLive);
+            case Effect.Update(_, var timeToLive) -> Optional.ofNullable(timeToLive);
             case Effect.Delete() -> Optional.empty();
         };
     }
@@ -34,7 +34,7 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
     public boolean needsFreeSpace() {
         return switch (effect) {
             case Effect.Put _ -> true;
-            case Effect.Update(var function, _, _) -> function.needsFreeSpace();
+            case Effect.Update(var function, _) -> function.needsFreeSpace();
             case Effect.Delete() -> false;
         };
     }
@@ -48,16 +48,10 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
         /**
          * Atomically computes a new value from the current one, regardless of concurrent writes (protocol.md R20).
          *
-         * @param timeToLive starts when the gateway receives the request; null for none
-         * @param keepsExpiry whether an existing value keeps its expiry, so that the TTL applies to a new key only
+         * @param timeToLive starts when the gateway receives the request; null to keep the expiry. The result of the
+         *     function may choose another expiry
          */
-        record Update(Function function, @Nullable Duration timeToLive, boolean keepsExpiry) implements Effect {
-
-            /** An update that replaces the expiry if it has a TTL, and keeps the expiry otherwise. */
-            public Update(Function function, @Nullable Duration timeToLive) {
-                this(function, timeToLive, timeToLive == null);
-            }
-        }
+        record Update(Function function, @Nullable Duration timeToLive) implements Effect {}
 
         /** Removes the value. It succeeds also if the key holds none. */
         record Delete() implements Effect {}
@@ -94,12 +88,19 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
          * The new value.
          *
          * @param changes the number of client updates that produced it
+         * @param expiry null for the expiry that the update requests. A new key that keeps its expiry gets the TTL of
+         *     the update. Only an update with a TTL may choose another TTL, because only its start has been timed
          */
-        record Value(Body body, int changes) implements Next {
+        record Value(Body body, int changes, @Nullable Expiry expiry) implements Next {
 
-            /** The result of a single update. */
+            /** The result of a single update, with the expiry that the update requests. */
             public Value(Body body) {
-                this(body, 1);
+                this(body, 1, null);
+            }
+
+            /** The result of a single update that chooses its expiry. */
+            public Value(Body body, Expiry expiry) {
+                this(body, 1, expiry);
             }
         }
 

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.value.TimeToLive;
@@ -15,7 +16,7 @@ import io.kadmos.service.value.TimeToLive;
  * What a client can specify for any write. Writes with the same idempotency key, kind and key are applied once.
  *
  * @param movedFrom the key that will be deleted after this write, if the write is a part of a move
- * @param keepsExpiry whether a put replaces an existing value without changing its expiry
+ * @param keepsExpiry whether an existing value keeps its expiry, so that the TTL applies only to a new key
  */
 public record WriteOptions(Conditions conditions, Optional<String> idempotencyKey, @Nullable Duration timeToLive,
         @Nullable Key movedFrom, boolean keepsExpiry) {
@@ -38,6 +39,16 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
 
     public WriteOptions withTimeToLive(@Nullable Duration other) {
         return new WriteOptions(conditions, idempotencyKey, other, movedFrom, keepsExpiry);
+    }
+
+    /** The same options, except that an existing value keeps its expiry. */
+    public WriteOptions withKeptExpiry() {
+        return new WriteOptions(conditions, idempotencyKey, timeToLive, movedFrom, true);
+    }
+
+    /** The same options with the expiry that a policy has decided. */
+    public WriteOptions with(Expiry expiry) {
+        return new WriteOptions(conditions, idempotencyKey, expiry.timeToLive(), movedFrom, expiry.isKept());
     }
 
     public WriteOptions withMovedFrom(@Nullable Key source) {

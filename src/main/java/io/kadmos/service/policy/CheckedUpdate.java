@@ -15,23 +15,21 @@ record CheckedUpdate(Mutation.Function update, Check check) implements Mutation.
     @FunctionalInterface
     interface Check {
 
-        /** Returns the value to store. @throws Problem to refuse the update */
-        Body apply(@Nullable Body present, Body next);
+        /** Returns the result to store. @throws Problem to refuse the update */
+        Mutation.Next.Value apply(@Nullable Body present, Mutation.Next.Value next);
     }
 
     record Violation(Problem problem) implements Refused.Reason {}
 
-    static Write.Apply of(Write.Apply change, Check check) {
-        return new Write.Apply(new CheckedUpdate(change.function(), check), change.keepsExpiry());
+    static Write.Apply of(Mutation.Function update, Check check) {
+        return new Write.Apply(new CheckedUpdate(update, check));
     }
 
     @Override
     public Mutation.Next apply(@Nullable Body present) {
         Mutation.Next next = update.apply(present);
         try {
-            return next instanceof Mutation.Next.Value(var body, int changes)
-                    ? new Mutation.Next.Value(check.apply(present, body), changes)
-                    : next;
+            return next instanceof Mutation.Next.Value value ? check.apply(present, value) : next;
         } catch (Problem problem) {
             return new Mutation.Next.None(new Violation(problem));
         }

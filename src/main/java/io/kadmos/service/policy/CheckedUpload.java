@@ -27,8 +27,8 @@ final class CheckedUpload extends BulkInputStream {
         this.check = check;
     }
 
-    static Write.Upload of(Content content, String contentType, Check check) {
-        return new Write.Upload(new Content(contentType, content.contentEncoding(), content.length(),
+    static Write.Upload of(Content content, Check check) {
+        return new Write.Upload(new Content(content.contentType(), content.contentEncoding(), content.length(),
                 new CheckedUpload(content.bytes(), check)));
     }
 

@@ -46,8 +46,9 @@ final class LockAllowance {
     }
 
     /** Applies a LOCK under a cache or a quota. */
-    WriteOutcome acquire(Policy policy, Write write, Write.Apply acquisition) throws IOException {
-        Body lock = ((Mutation.Next.Value) acquisition.function().apply(null)).body();
+    WriteOutcome acquire(Policy policy, Write write) throws IOException {
+        Mutation.Function acquisition = ((Write.Apply) write.change()).function();
+        Body lock = ((Mutation.Next.Value) acquisition.apply(null)).body();
         if (!policy.isCache()) {
             try {
                 return quotas.write(policy, write, lock.value().length());
@@ -78,7 +79,7 @@ final class LockAllowance {
     }
 
     /** A renewal and a request for a lock that another client holds need no space. */
-    private WriteOutcome withoutGrowth(Policy policy, Write write, Write.Apply acquisition) throws IOException {
+    private WriteOutcome withoutGrowth(Policy policy, Write write, Mutation.Function acquisition) throws IOException {
         long used = quotas.used(policy);
         return store.write(write.with(CheckedUpdate.of(acquisition, (present, next) -> {
             if (present == null) {

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.service.store.Write;
 
 /**
  * The rules for the keys with one prefix. Immutable.
@@ -41,11 +40,6 @@ public record Policy(String prefix, long cacheBytes, long quotaBytes, @Nullable 
     /** Whether this policy archives the values that writes replace. */
     boolean keepsHistory() {
         return history != null && !isArchive();
-    }
-
-    /** The same write, with this policy's TTL unless it has its own. */
-    Write withDefaultTtl(Write write) {
-        return write.options().timeToLive() == null ? write.with(write.options().withTimeToLive(defaultTtl)) : write;
     }
 
     /** The cache size, the quota or the size of an archive; 0 if there is none. */

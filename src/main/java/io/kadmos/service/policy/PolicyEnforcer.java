@@ -1,6 +1,7 @@
 package io.kadmos.service.policy;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
@@ -16,26 +17,32 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Content;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.TransactionPart;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.policy.WriteRules.NewBytes;
+import io.kadmos.service.policy.WriteRules.Present;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Write;
-import io.kadmos.service.value.FolderMarker;
+import io.kadmos.service.value.Representation;
 
 /**
- * Applies the prefix policies. The services pass every client's read and write through it, so no front end can bypass a
- * policy. A key without a policy goes straight to the store. Thread-safe.
+ * Applies the prefix policies, as {@link WriteRules} decides them. The services pass the reads and writes of clients
+ * through it, so no front end can bypass a policy; {@link Write.Kind} names the exceptions. Thread-safe.
  */
 @Component
 public final class PolicyEnforcer {
@@ -123,62 +130,58 @@ public final class PolicyEnforcer {
                 transaction);
     }
 
-    static Problem onlyReadAndDelete(Policy archive) {
-        return new Problem(Kind.FORBIDDEN, "the prefix " + archive.prefix() + " holds a history, whose keys can only"
-                + " be read and deleted");
-    }
-
     private WriteOutcome enforce(@Nullable Policy policy, Write write) throws IOException {
-        FormerCacheUpdate.Writer writer = each -> policy == null ? store.write(each) : write(policy, each);
-        if (write.options().keepsExpiry() && write.change() instanceof Write.Put(var body)) {
-            return enforce(policy, KeptExpiry.asUpdate(write, body));
+        WriteRules rules = WriteRules.of(policy, write);
+        if (rules.keepsExpiry() && write.change() instanceof Write.Upload(var content)) {
+            return uploadKeepingExpiry(rules, write, content);
         }
-        if (write.options().keepsExpiry() && write.change() instanceof Write.Upload(var content)) {
-            return new KeptExpiry(store).upload(write, content, policy != null && policy.isCache(), writer);
+        rules.requireAllowed();
+        if (policy != null && rules.isWriteOnce()) {
+            return writeOnce.write(policy, rules, write);
         }
-        WriteOutcome outcome = write.change() instanceof Write.Apply update && write.kind() != Write.Kind.LOCK
-                && (policy == null || !policy.isCache())
-                        ? FormerCacheUpdate.write(write, update, writer)
-                        : writer.write(write);
+        WriteOutcome outcome = pass(rules, switch (write.change()) {
+            case Write.Put(var body) when rules.keepsExpiry() ->
+                DecidedWrites.update(rules, write, _ -> new Mutation.Next.Value(body));
+            case Write.Put _, Write.Upload _ -> DecidedWrites.put(rules, write, null);
+            case Write.Apply(var function) -> DecidedWrites.update(rules, write, function);
+            case Write.Delete() -> write;
+        });
         if (outcome instanceof Refused(CheckedUpdate.Violation(var problem))) {
             throw problem;
         }
         return outcome;
     }
 
-    private WriteOutcome write(Policy policy, Write write) throws IOException {
-        boolean isLock = write.kind() == Write.Kind.LOCK;
-        boolean isMarker = write.kind() == Write.Kind.MARKER;
-        if (policy.keepsHistory() && !isLock && !isMarker) {
-            return history.write(policy, write);
+    /** The marks of an upload are fixed before its commit, so it requires the key to be unchanged meanwhile. */
+    private WriteOutcome uploadKeepingExpiry(WriteRules rules, Write write, Content content) throws IOException {
+        WriteOutcome earlier = store.earlierOutcome(write);
+        if (earlier != null) {
+            content.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
+            return earlier;
         }
-        if (write.change() instanceof Write.Delete) {
-            return store.write(write);
-        }
-        if (policy.isArchive()) {
-            throw onlyReadAndDelete(policy);
-        }
-        if (policy.isWriteOnce(write.key()) && !isMarker) {
-            if (write.options().timeToLive() != null || write.options().keepsExpiry()) {
-                throw WriteOnce.violation(policy, "its keys cannot have a TTL");
-            }
-            return writeOnce.write(policy, policy.withDefaultTtl(write));
-        }
-        if (isLock && write.change() instanceof Write.Apply acquisition) {
-            return policy.limitBytes() > 0 ? locks.acquire(policy, write, acquisition) : store.write(write);
-        }
-        Optional<FolderMarker> state = isMarker && write.change() instanceof Write.Put(var marker)
-                ? FolderMarker.parse(marker.contentType())
-                : Optional.empty();
-        if (state.isPresent()) { // it protects files, so it must not expire; and a full quota must let them leave
-            return state.get().role() == FolderMarker.Role.MOVE_SOURCE
-                    ? store.write(write)
-                    : quotas.write(policy, write);
-        }
-        return policy.isCache() ? caches.write(policy, write) : quotas.write(policy, policy.withDefaultTtl(write));
+        rules.requireAllowed();
+        Conditions conditions = write.options().conditions();
+        return new ReadThenWrite(store, 1).run(write.requester(), write.key(), conditions, found -> {
+            Write decided = found.filter(value -> conditions.hold(Optional.of(value.version())))
+                    .map(value -> new Present(Representation.of(value.body()).marks(), value.version(), NewBytes.OTHER))
+                    .map(present -> DecidedWrites.put(rules, write, present)).orElse(write);
+            return unchanged -> pass(rules, decided.with(unchanged));
+        });
     }
 
-    /** Starts a write. A policy takes several steps, so it gets a thread. */
+    /** Sends a decided write through its gate to the store. */
+    private WriteOutcome pass(WriteRules rules, Write write) throws IOException {
+        Policy policy = rules.policy();
+        return policy == null ? store.write(write) : switch (rules.gate()) {
+            case NONE -> store.write(write);
+            case HISTORY -> history.write(policy, write);
+            case LOCK_ALLOWANCE -> locks.acquire(policy, write);
+            case CACHE -> caches.write(write);
+            case QUOTA -> quotas.write(policy, write);
+        };
+    }
+
+    /** Starts a write. A policy or a kept expiry takes several steps, so such a write gets a thread. */
     public PendingOperation<WriteOutcome> begin(Write write) {
         if (policies.of(write.key()) == null && !write.options().keepsExpiry()) {
             return store.begin(write);
@@ -240,12 +243,16 @@ public final class PolicyEnforcer {
 
     /** Waits until a value may be downloaded; null unless it is a large cache entry. */
     public @Nullable Reserved<Boolean> admitDownload(Body value) {
-        return Manifest.isIn(value) && CacheWrites.isMarked(value) ? memory.admitStream() : null;
+        return Manifest.isIn(value) && isCacheEntry(value) ? memory.admitStream() : null;
     }
 
     /** Whether the cluster may evict a value at any time. */
     public boolean isEvictable(Key key, Read.Value value) {
-        return cacheOf(key) != null && value.expiresAt() != null && CacheWrites.isMarked(value.body());
+        return cacheOf(key) != null && value.expiresAt() != null && isCacheEntry(value.body());
+    }
+
+    private static boolean isCacheEntry(Body value) {
+        return Representation.of(value).marks().isCacheEntry();
     }
 
     private @Nullable Policy cacheOf(Key key) {
@@ -257,7 +264,7 @@ public final class PolicyEnforcer {
     public void requireReplaceable(Key key) {
         Policy policy = policies.of(key);
         if (policy != null && policy.isWriteOnce(key)) {
-            throw WriteOnce.violation(policy, "a copy or move cannot replace its keys");
+            throw WriteRules.writeOnce(policy, "a copy or move cannot replace its keys");
         }
     }
 }

@@ -51,13 +51,14 @@ final class Quotas {
                 try (Claim claim = claimOf(policy, write)) {
                     CheckedUpload.Check check = (length, isComplete) -> claim.check(growth(write, length), isComplete);
                     check.accept(Math.max(0, content.length()), false);
-                    yield store.write(write.with(CheckedUpload.of(content, content.contentType(), check)));
+                    yield store.write(write.with(CheckedUpload.of(content, check)));
                 }
             }
-            case Write.Apply update -> {
+            case Write.Apply(var update) -> {
                 long used = used(policy);
                 yield store.write(write.with(CheckedUpdate.of(update, (present, next) -> {
-                    require(policy, used, size(write.key(), next) - size(write.key(), present), policy.quotaBytes());
+                    long growth = size(write.key(), next.body()) - size(write.key(), present);
+                    require(policy, used, growth, policy.quotaBytes());
                     return next;
                 })));
             }

@@ -22,6 +22,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.transaction.Review;
@@ -33,10 +34,12 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.TransactionPart;
+import io.kadmos.service.policy.WriteRules.NewBytes;
+import io.kadmos.service.policy.WriteRules.Present;
 import io.kadmos.service.value.Representation;
 
 /**
- * Applies the policies to the writes of one transaction, as {@link PolicyEnforcer} does to a single write. It runs
+ * Applies the {@link WriteRules} to the writes of one transaction, as {@link PolicyEnforcer} does to a single write. It runs
  * while the transaction holds all its keys, so the values that it sees are those that the commit replaces. Closing it
  * ends its claims on quotas. For one thread.
  */
@@ -85,67 +88,42 @@ public final class TransactionReview implements AutoCloseable {
         return steps;
     }
 
-    private Step adjusted(@Nullable Policy policy, Step.Put put, @Nullable Found present) throws IOException {
-        if (policy != null && policy.isArchive()) {
-            throw PolicyEnforcer.onlyReadAndDelete(policy);
-        }
-        if (policy != null && policy.isWriteOnce(put.key())) {
-            if (put.timeToLive() != null || put.keepsExpiry()) {
-                throw WriteOnce.violation(policy, "its keys cannot have a TTL");
-            }
-            if (present != null) {
-                return sameBytes(policy, put, present);
-            }
-        }
+    private Step adjusted(@Nullable Policy policy, Step.Put put, @Nullable Found found) {
+        WriteRules decider = WriteRules.of(policy, put);
+        decider.requireAllowed();
         if (policy != null && policy.keepsHistory()) {
-            rules.history().requireWritable(policy, put.key(), put.timeToLive());
+            rules.history().requireShortKey(policy, put.key());
         }
         if (policy != null && policy.isCache()) {
             rules.caches().awaitSpace(requester, Duration.ZERO);
         }
-        return put.keepsExpiry() ? keepingExpiry(policy, put, present) : withNewExpiry(policy, put);
+        Optional<Body> same = found != null && decider.isWriteOnce() ? readIfSame(put, found) : Optional.empty();
+        Present present = found == null
+                ? null
+                : new Present(Marks.parse(found.contentType()), found.version(),
+                        same.isPresent() ? NewBytes.SAME : NewBytes.OTHER);
+        return switch (decider.decide(Marks.parse(put.body().contentType()), present)) {
+            case WriteRules.Refuse(var problem) -> throw problem;
+            case WriteRules.Unchanged() -> new Step.Keep(put.key(), same.orElseThrow());
+            case WriteRules.Store(var marks, var expiry) -> storing(put.key(), put.body(), marks, expiry);
+            case WriteRules.Rewrite(var marks, var expiry) -> storing(put.key(), same.orElseThrow(), marks, expiry);
+        };
     }
 
-    private static Step withNewExpiry(@Nullable Policy policy, Step.Put put) {
-        if (policy == null) {
-            return new Step.Put(put.key(), put.body(), put.timeToLive(), false);
-        }
-        boolean hasOwnTtl = put.timeToLive() != null;
-        return new Step.Put(put.key(),
-                policy.isCache()
-                        ? CacheWrites.marked(put.body(), hasOwnTtl)
-                        : put.body(),
-                hasOwnTtl ? put.timeToLive() : policy.defaultTtl(), false);
+    private static Step storing(Key key, Body body, Marks marks, Expiry expiry) {
+        return new Step.Put(key, Representation.marked(body, marks), expiry.timeToLive(), expiry.isKept());
     }
 
-    private static Step keepingExpiry(@Nullable Policy policy, Step.Put put, @Nullable Found present) {
-        if (present == null) {
-            throw new Problem(Kind.UNSUITABLE_VALUE, "the key must exist to keep its expiry; compare it with"
-                    + " \"ifMatch\" to run \"else\" instead");
+    /** The present value, if it has the bytes of the put. */
+    private Optional<Body> readIfSame(Step.Put put, Found present) {
+        if (present.bytes() != put.body().value().length()) {
+            return Optional.empty();
         }
-        Body marked = Representation.marked(put.body(),
-                KeptExpiry.marksAfter(Marks.parse(present.contentType()), put.body().contentType()));
-        if (policy != null && policy.isCache()) {
-            return new Step.Put(put.key(), marked, null, true);
+        try (var read = rules.store().read(requester, put.key(), Consistency.LINEARIZABLE)) {
+            Body stored = read.get().filter(value -> value.version().equals(present.version()))
+                    .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CONFLICT)).body();
+            return Optional.of(stored).filter(body -> body.value().equals(put.body().value()));
         }
-        return Marks.parse(present.contentType()).hasCacheExpiry() ? withNewExpiry(policy, put) : put;
-    }
-
-    /** A value that has the right bytes is written again only to remove the expiry that a cache gave it. */
-    private Step sameBytes(Policy policy, Step.Put put, Found present) {
-        if (present.bytes() == put.body().value().length() && !Marks.parse(present.contentType()).isLock()) {
-            try (var read = rules.store().read(requester, put.key(), Consistency.LINEARIZABLE)) {
-                Body stored = read.get().filter(value -> value.version().equals(present.version()))
-                        .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CONFLICT)).body();
-                if (stored.value().equals(put.body().value())) {
-                    return Marks.parse(stored.contentType()).hasCacheExpiry()
-                            ? withNewExpiry(policy, put)
-                            : new Step.Keep(put.key(), stored);
-                }
-            }
-        }
-        throw WriteOnce.violation(policy, "this key already has other content; use another key").with("etag",
-                present.version().text());
     }
 
     /** A quota judges the net growth of its prefix, so that a move between two of its keys fits into a full one. */

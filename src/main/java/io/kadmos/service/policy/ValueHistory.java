@@ -23,7 +23,6 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
-import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.ArchivingWrite;
 import io.kadmos.dht.register.Conditions;
@@ -54,11 +53,10 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
     private static final int NAME_BYTES = name(new Version(0, 0)).length();
     private static final Pattern ENDS_WITH_HASH = Pattern.compile("~[0-9a-f]{40}/$");
 
-    WriteOutcome write(Policy policy, Write requested) throws IOException {
-        Write write = withoutExpiry(policy, requested);
+    WriteOutcome write(Policy policy, Write write) throws IOException {
         Steps steps = new Steps(policy, write);
         if (!(write.change() instanceof Write.Delete)) {
-            requireShortKey(folder(policy, write.key()), write.key());
+            requireShortKey(policy, write.key());
         }
         WriteOutcome earlier = store.earlierOutcome(write);
         if (earlier != null) {
@@ -80,11 +78,8 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         return outcome.getFirst();
     }
 
-    /** Checks a put in a transaction. @throws Problem if the history could not keep its value */
-    void requireWritable(Policy policy, Key key, @Nullable Duration timeToLive) {
-        if (timeToLive != null) {
-            throw noTtl(policy);
-        }
+    /** Checks a key that is about to get a value. @throws Problem if the key of its copy would be too long */
+    void requireShortKey(Policy policy, Key key) {
         requireShortKey(folder(policy, key), key);
     }
 
@@ -116,11 +111,6 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         }
     }
 
-    private static Problem noTtl(Policy policy) {
-        return new Problem(Kind.BAD_TTL, "the prefix " + policy.prefix() + " keeps a history, so only its locks can"
-                + " have a TTL");
-    }
-
     /** The prefix of a key's copies. If the key leaves no space for their names, its hash replaces its end. */
     String folder(Policy policy, Key key) {
         String prefix = Objects.requireNonNull(policy.history()).prefix();
@@ -145,23 +135,6 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
     private static int length(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
-    }
-
-    /** An expiry would remove a value without a copy. The holder of a lock may still renew it. */
-    private static Write withoutExpiry(Policy policy, Write write) {
-        if (write.options().timeToLive() == null) {
-            return write;
-        }
-        Problem refusal = noTtl(policy);
-        if (!(write.change() instanceof Write.Apply update)) {
-            throw refusal;
-        }
-        return write.with(CheckedUpdate.of(update, (_, next) -> {
-            if (!Marks.isLock(next)) {
-                throw refusal;
-            }
-            return next;
-        }));
     }
 
     private static String name(Version version) {

@@ -8,26 +8,25 @@ import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
-import io.kadmos.dht.node.Consistency;
-import io.kadmos.dht.record.Marks;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.problem.Problem;
-import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Content;
+import io.kadmos.service.policy.WriteRules.NewBytes;
+import io.kadmos.service.policy.WriteRules.Present;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
-import io.kadmos.service.value.Update;
 
 /**
  * Stores a value only if its key is absent, which the replicas enforce. The same bytes succeed again without a write,
@@ -35,81 +34,96 @@ import io.kadmos.service.value.Update;
  */
 record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
-    WriteOutcome write(Policy policy, Write write) throws IOException {
-        MessageDigest sent = OperationIds.sha256();
-        return switch (write.change()) {
-            case Write.Put(var body) -> put(policy, write, body.value().length(),
-                    new DigestInputStream(new ByteArrayInputStream(body.value().array()), sent));
+    /** The second attempt compares the bytes with those of the write that has won the race. */
+    private static final int ATTEMPTS = 2;
+    private static final NotApplied LOST_RACE = new NotApplied(NotApplied.Reason.OVERLOADED);
+
+    /** Applies a put. */
+    WriteOutcome write(Policy policy, WriteRules rules, Write write) throws IOException {
+        MessageDigest digest = OperationIds.sha256();
+        Put put = switch (write.change()) {
+            case Write.Put(var body) -> new Put(policy, rules, write, body.value().length(),
+                    new DigestInputStream(new ByteArrayInputStream(body.value().array()), digest));
             case Write.Upload(Content(var type, var encoding, long length, var bytes)) -> {
-                DigestInputStream digested = new DigestInputStream(bytes, sent);
-                yield put(policy, write.with(new Write.Upload(new Content(type, encoding, length, digested))), length,
-                        digested);
+                DigestInputStream sent = new DigestInputStream(bytes, digest);
+                yield new Put(policy, rules, write.with(new Write.Upload(new Content(type, encoding, length, sent))),
+                        length, sent);
             }
-            case Write.Apply _ -> throw violation(policy, "its keys cannot be updated or locked");
-            case Write.Delete _ -> store.write(write);
+            case Write.Apply _, Write.Delete _ -> throw new IllegalArgumentException("the write must be a put");
         };
+        return new ReadThenWrite(store, ATTEMPTS).run(write.requester(), write.key(), write.options().conditions(),
+                found -> found.isPresent() ? put.compare(found.get()) : put::create);
     }
 
-    private WriteOutcome put(Policy policy, Write write, long length, DigestInputStream sent) throws IOException {
-        WriteOutcome outcome = compare(policy, write, length, sent);
-        if (outcome != null) {
-            return outcome;
+    /** One put, whose bytes can be read only once. */
+    private final class Put {
+
+        private final Policy policy;
+        private final WriteRules rules;
+        private final Write write;
+        /** Negative if it is unknown. */
+        private final long length;
+        private final DigestInputStream sent;
+        private boolean isSent;
+
+        Put(Policy policy, WriteRules rules, Write write, long length, DigestInputStream sent) {
+            this.policy = policy;
+            this.rules = rules;
+            this.write = write;
+            this.length = length;
+            this.sent = sent;
         }
-        Conditions conditions = write.options().conditions();
-        outcome = quotas.write(policy, write.with(conditions.andUnchanged(Optional.empty())));
-        return outcome instanceof PreconditionFailed(var current) && conditions.hold(current)
-                ? Objects.requireNonNullElse(compare(policy, write, length, sent),
-                        new NotApplied(NotApplied.Reason.OVERLOADED))
-                : outcome;
-    }
 
-    /** The outcome of the write if the key has a value, and otherwise null. */
-    private @Nullable WriteOutcome compare(Policy policy, Write write, long length, DigestInputStream sent)
-            throws IOException {
-        try (var found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE)) {
-            Read.Value value = found.get().orElse(null);
-            if (value == null) {
-                return null;
+        WriteOutcome create(Conditions absent) throws IOException {
+            if (isSent) {
+                return LOST_RACE;
             }
+            isSent = true;
+            return quotas.write(policy, DecidedWrites.put(rules, write.with(absent), null));
+        }
+
+        ReadThenWrite.Step compare(Read.Value value) throws IOException {
             // Most clients read the response only after they have sent the whole body.
             sent.transferTo(OutputStream.nullOutputStream());
             WriteOutcome earlier = store.earlierOutcome(write);
             if (earlier != null) {
-                return earlier;
+                return _ -> earlier;
             }
             if (!write.options().conditions().hold(Optional.of(value.version()))) {
-                return new PreconditionFailed(Optional.of(value.version()));
+                return _ -> new PreconditionFailed(Optional.of(value.version()));
             }
-            int stored = Representation.of(value.body()).length();
-            if ((length < 0 || length == stored) && !Marks.isLock(value.body())) {
-                MessageDigest present = OperationIds.sha256();
-                large.read(write.requester(), value.body(), 0, stored, present::update);
-                if (MessageDigest.isEqual(present.digest(), sent.getMessageDigest().digest())) {
-                    return keep(write, value);
-                }
-            }
-            throw violation(policy, "this key already has other content; use another key")
-                    .with("etag", value.version().text());
+            Present present = new Present(Representation.of(value.body()).marks(), value.version(),
+                    hasSentBytes(value.body()) ? NewBytes.SAME : NewBytes.OTHER);
+            return switch (rules.decide(DecidedWrites.requestedMarks(write), present)) {
+                case WriteRules.Refuse(var problem) -> throw problem;
+                case WriteRules.Unchanged() -> _ -> unchanged(value);
+                case WriteRules.Rewrite rewrite -> unchanged -> rewrite(rewrite, unchanged);
+                case WriteRules.Store _ -> throw new IllegalStateException("a write-once value must not be replaced");
+            };
         }
-    }
 
-    /** A value that has the right bytes is written again only to remove the expiry that a cache gave it. */
-    private WriteOutcome keep(Write write, Read.Value value) throws IOException {
-        if (!Representation.of(value.body()).marks().hasCacheExpiry()) {
-            return unchanged(value);
+        private boolean hasSentBytes(Body stored) throws IOException {
+            int storedLength = Representation.of(stored).length();
+            if (length >= 0 && length != storedLength) {
+                return false;
+            }
+            MessageDigest present = OperationIds.sha256();
+            large.read(write.requester(), stored, 0, storedLength, present::update);
+            return MessageDigest.isEqual(present.digest(), sent.getMessageDigest().digest());
         }
-        WriteOutcome outcome = store.write(write.with(Conditions.NONE.andUnchanged(Optional.of(value.version())))
-                .with(new Write.Apply(new FormerCacheUpdate(new Update.Touch(), null), false)));
-        return outcome instanceof PreconditionFailed ? new NotApplied(NotApplied.Reason.OVERLOADED) : outcome;
+
+        /** Only an update can store a manifest again. The digest has been used, so a lost race is final. */
+        private WriteOutcome rewrite(WriteRules.Rewrite rewrite, Conditions unchanged) throws IOException {
+            WriteOutcome outcome = store.write(write.with(write.options().with(unchanged).with(rewrite.expiry()))
+                    .with(new Write.Apply(present -> new Mutation.Next.Value(
+                            Representation.marked(Objects.requireNonNull(present), rewrite.marks()),
+                            rewrite.expiry()))));
+            return outcome instanceof PreconditionFailed ? LOST_RACE : outcome;
+        }
     }
 
     /** The success of a write that no replica had to store. */
     static Written unchanged(Read.Value value) {
         return new Written(new Applied(value.version(), false, value.expiresAt(), OptionalLong.empty(), null), 0, 0);
-    }
-
-    static Problem violation(Policy policy, String consequence) {
-        return new Problem(Kind.WRITE_ONCE, "the prefix " + policy.prefix() + " is write-once, and " + consequence)
-                .with("prefix", policy.prefix());
     }
 }

@@ -104,7 +104,7 @@ public final class KeyOperations {
         Duration timeToLive = write.options().timeToLive();
         Mutation mutation = new Mutation(operationIds.of(write), write.options().conditions(), switch (write.change()) {
             case Write.Put(var body) -> new Effect.Put(body, timeToLive);
-            case Write.Apply(var function, var keepsExpiry) -> new Effect.Update(function, timeToLive, keepsExpiry);
+            case Write.Apply(var function) -> new Effect.Update(function, timeToLive);
             case Write.Delete() -> new Effect.Delete();
             case Write.Upload _ -> throw new IllegalArgumentException("an upload needs a thread");
         });

@@ -70,8 +70,8 @@ public record Write(Requester requester, Key key, Kind kind, WriteOptions option
     /** Stores a large value. Its stream can be read only once. */
     public record Upload(Content content) implements Change {}
 
-    /** Computes the value from the current one. If it keeps the expiry, the TTL applies only to a new key. */
-    public record Apply(Mutation.Function function, boolean keepsExpiry) implements Change {}
+    /** Computes the value from the current one. */
+    public record Apply(Mutation.Function function) implements Change {}
 
     /** Removes the value. */
     public record Delete() implements Change {}

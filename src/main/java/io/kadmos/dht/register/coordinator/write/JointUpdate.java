@@ -12,6 +12,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Function;
@@ -57,7 +58,7 @@ public final class JointUpdate implements Function {
     /** Whether a write may be batched: it has no condition and no TTL, and is never retried. */
     public static boolean isBatchable(Mutation mutation) {
         return mutation.effect() instanceof Effect.Update update && update.function().isSmall()
-                && update.timeToLive() == null && update.keepsExpiry() && !mutation.op().isKeyed()
+                && update.timeToLive() == null && !mutation.op().isKeyed()
                 && mutation.conditions().equals(Conditions.NONE);
     }
 
@@ -77,8 +78,11 @@ public final class JointUpdate implements Function {
     public Next apply(@Nullable Body present) {
         isClosed = true;
         List<Next> steps = inTurn(present);
-        List<Body> made = made(steps);
-        return made.isEmpty() ? steps.getLast() : new Next.Value(made.getLast(), made.size());
+        List<Next.Value> made = made(steps);
+        // The last update that has set an expiry passes it on to the later ones.
+        Expiry expiry = made.reversed().stream().map(Next.Value::expiry).filter(each -> each != null && !each.isKept())
+                .findFirst().orElse(null);
+        return made.isEmpty() ? steps.getLast() : new Next.Value(made.getLast().body(), made.size(), expiry);
     }
 
     @Override
@@ -93,13 +97,13 @@ public final class JointUpdate implements Function {
         for (Part part : parts) {
             Next next = part.apply(value);
             steps.add(next);
-            value = next instanceof Next.Value(Body made, _) ? made : value;
+            value = next instanceof Next.Value(Body made, _, _) ? made : value;
         }
         return steps;
     }
 
-    private static List<Body> made(List<Next> steps) {
-        return steps.stream().filter(Next.Value.class::isInstance).map(next -> ((Next.Value) next).body()).toList();
+    private static List<Next.Value> made(List<Next> steps) {
+        return steps.stream().filter(Next.Value.class::isInstance).map(Next.Value.class::cast).toList();
     }
 
     /** Reports each update's outcome to its client, given the outcome of the batch. */
@@ -129,7 +133,7 @@ public final class JointUpdate implements Function {
             Part part = parts.get(i);
             part.done.accept(switch (steps.get(i)) {
                 case Next.None(var reason) -> new Refused(reason);
-                case Next.Value(Body made, _) ->
+                case Next.Value(Body made, _, _) ->
                     written(Objects.requireNonNull(all), part, made, ++number, count, operation.fenceStep());
             });
         }

@@ -23,6 +23,7 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
@@ -294,18 +295,29 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         version = new Version(ballot.hlc(), version.writer());
         return switch (update.function().apply(base)) {
             case Next.None(var reason) -> refuse(promises, ballot, now, new Result.Refused(reason));
-            case Next.Value(var body, int updates) -> {
+            case Next.Value(var body, int updates, var expiry) -> {
                 if (update.function().isSmall()) {
                     small.put(version, new Made(base, body));
                 }
                 WriteHistory history = current.history(ballot.epoch());
-                long end = update.keepsExpiry() && isThere
-                        ? Objects.requireNonNull(current.header()).expiresAtMillis()
-                        : expiresAtMillis;
+                long end = endOf(update, expiry, isThere ? current.header() : null);
                 AppliedOp applied = new AppliedOp(mutation.op(), version, !isThere, updates);
                 yield propose(applied, body, new RecordHeader(ballot, version, false, end, history));
             }
         };
+    }
+
+    /** When the result of an update expires. The replaced header is null for a new key. */
+    private long endOf(Effect.Update update, @Nullable Expiry chosen, @Nullable RecordHeader replaced) {
+        if (chosen == null ? update.timeToLive() == null : chosen.isKept()) {
+            return replaced == null ? expiresAtMillis : replaced.expiresAtMillis();
+        }
+        if (chosen == null) {
+            return expiresAtMillis;
+        }
+        return chosen.timeToLive() == null
+                ? RecordHeader.NEVER
+                : expiresAtMillis + chosen.timeToLive().minus(Objects.requireNonNull(update.timeToLive())).toMillis();
     }
 
     /** The entry of this write in a write history, if there is one. */

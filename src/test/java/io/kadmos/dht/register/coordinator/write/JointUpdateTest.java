@@ -23,6 +23,7 @@ import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
@@ -110,6 +111,15 @@ class JointUpdateTest {
         end(round(300, held(chosen.record())));
         long fence = chosen.record().header().history().fence(5);
         assertThat(reported).containsExactly(written(version(100), false, fence, "a"));
+    }
+
+    @Test
+    void anExpiryThatOneUpdateRemovesStaysRemoved() {
+        List.of(Expiry.after(null), Expiry.KEPT).forEach(expiry -> change.join(new JointUpdate.Part(
+                new Mutation(OpId.once(2), Conditions.NONE,
+                        new Effect.Update(_ -> new Next.Value(body("v"), expiry), null)),
+                version(2), reported::add), DEADLINE));
+        assertThat(change.apply(body(""))).isEqualTo(new Next.Value(body("v"), 3, Expiry.after(null)));
     }
 
     private enum Cause implements Refused.Reason {

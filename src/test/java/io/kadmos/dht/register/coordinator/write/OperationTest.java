@@ -35,6 +35,7 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
@@ -317,8 +318,20 @@ class OperationTest {
                 .isEqualTo(initial);
     }
 
+    @Test
+    void theResultOfAnUpdateCanChooseAnotherTtlOrNone() {
+        ReplicaValue expiring = held(record(ballot(3), 3, "a", NOW.plusSeconds(9).toEpochMilli()));
+        assertThat(expiryOf(Expiry.after(Duration.ofSeconds(20)), expiring))
+                .isEqualTo(NOW.plusSeconds(20).toEpochMilli());
+        assertThat(expiryOf(Expiry.after(null), expiring)).isEqualTo(RecordHeader.NEVER);
+    }
+
     private static long expiryWithInitialTtl(ReplicaValue present) {
-        Effect update = new Effect.Update(_ -> new Next.Value(body("1")), Duration.ofSeconds(60), true);
+        return expiryOf(Expiry.KEPT, present);
+    }
+
+    private static long expiryOf(Expiry expiry, ReplicaValue present) {
+        Effect update = new Effect.Update(_ -> new Next.Value(body("1"), expiry), Duration.ofSeconds(60));
         return propose(new Write(new Mutation(OP, Conditions.NONE, update), VERSION,
                 Optional.of(NOW.plusSeconds(60))), present).record().header().expiresAtMillis();
     }
