@@ -30,7 +30,15 @@ record ChangeRules(Exchange exchange, Change change) {
     Origin check() {
         List<Request> naming = exchange.request.operations().stream().filter(this::names).toList();
         require(!naming.isEmpty(), "a request changes only the keys that it names", this);
-        return any(naming.stream(), operation -> any(exchange.policies.stream(), file -> check(operation, file)));
+        return any(naming.stream(),
+                operation -> any(exchange.policies.stream(), file -> requireMarks(check(operation, file))));
+    }
+
+    private Origin requireMarks(Origin origin) {
+        require(change.after() == null || (origin.isCached() == change.after().type().endsWith(";kadmos-cache=1")
+                && origin.isLock() == change.after().type().endsWith(";kadmos-lock=1")),
+                "only locks and cache entries have their marks", this);
+        return origin;
     }
 
     private static <T> Origin any(Stream<T> candidates, Function<T, Origin> check) {
@@ -78,8 +86,10 @@ record ChangeRules(Exchange exchange, Change change) {
         }
         require(exchange.holds(operation, change.before()), "a write obeys its condition", this);
         return switch (operation.kind()) {
-            case PUT, POST -> stored(operation.body().whole(), operation.options().ttl(), policy);
-            case MKCOL -> change.before() == null ? stored("", null, policy) : refuse("MKCOL replaces nothing");
+            case PUT, POST -> stored(operation.body().whole(), sent(operation), operation.options().ttl(), policy);
+            case MKCOL -> change.before() == null
+                    ? stored("", Label.FOLDER, null, policy)
+                    : refuse("MKCOL replaces nothing");
             case ADD, APPEND, TOUCH, PATCH -> updated(operation, policy);
             case KEEP -> replaced(operation, policy);
             case LOCK, LEASE -> locked(operation);
@@ -115,15 +125,17 @@ record ChangeRules(Exchange exchange, Change change) {
                 && change.after().type().equals(Marks.parse(saved.type()).withoutLease().stored())
                 && !(operation.keepsExisting() && change.before() != null),
                 "an import stores the value of the backup", this);
+        requireLabel(saved.label());
         requireExpiry(saved.expiresAt());
         Origin origin = saved.origin();
         return new Origin(origin.isLock(), origin.isCached(), origin.hasCacheExpiry(), false);
     }
 
-    private Origin stored(String content, Duration ttl, Policy policy) {
+    private Origin stored(String content, Label label, Duration ttl, Policy policy) {
         requireContent(content);
         require(policy.type() != Mode.WRITE_ONCE || change.before() == null || change.key().endsWith("/")
                 || change.before().origin().hasCacheExpiry(), "the same bytes leave a write-once key unchanged", this);
+        requireLabel(policy.type() == Mode.WRITE_ONCE && change.before() != null ? change.before().label() : label);
         return withNewExpiry(ttl, policy);
     }
 
@@ -146,6 +158,11 @@ record ChangeRules(Exchange exchange, Change change) {
             case PATCH, KEEP -> before == null ? null : operation.body().whole();
             default -> before == null ? null : present;
         });
+        if (before == null || operation.kind() == Kind.KEEP) {
+            requireLabel(operation.kind() == Kind.ADD ? Label.TEXT : sent(operation));
+        } else {
+            requireLabel(before.label());
+        }
         Duration ttl = operation.options().ttl();
         if (before == null) {
             return withNewExpiry(ttl, policy);
@@ -176,6 +193,7 @@ record ChangeRules(Exchange exchange, Change change) {
         requirePermission("read");
         Value before = change.before();
         requireContent(operation.body().whole());
+        requireLabel(sent(operation));
         require(before == null || (before.origin().isLock() && before.content().equals(change.after().content())),
                 "a lock has one holder", this);
         Duration ttl = operation.options().ttl();
@@ -258,7 +276,8 @@ record ChangeRules(Exchange exchange, Change change) {
         boolean keepsExpiry = source.expiresAt() != null && !source.origin().hasCacheExpiry()
                 && from.defaultTtl() == null && from.type() != Mode.ARCHIVE;
         Duration left = keepsExpiry ? Duration.between(change.time(), source.expiresAt()) : null;
-        return stored(source.content(), Optional.ofNullable(operation.options().ttl()).orElse(left), to);
+        return stored(source.content(), source.label(),
+                Optional.ofNullable(operation.options().ttl()).orElse(left), to);
     }
 
     /** The key at the other end of a transfer that corresponds to the changed key. */
@@ -276,6 +295,15 @@ record ChangeRules(Exchange exchange, Change change) {
     private void requireContent(String expected) {
         require(change.after() != null && change.after().content().equals(expected),
                 "a write stores the bytes that were asked for", this);
+    }
+
+    private static Label sent(Request operation) {
+        return operation.body().label().withoutMarks();
+    }
+
+    private void requireLabel(Label expected) {
+        require(change.after().label().equals(expected), "a value has the content type and encoding of its writer",
+                this + ", expected " + expected);
     }
 
     private void requireExpiry(Instant expected) {

@@ -35,6 +35,8 @@ final class Generator {
     private static final List<String> TOKENS = List.of("one", "two");
 
     private final SplittableRandom random;
+    /** Apart from the other choices, so that they keep their meaning, which the mutants rely on. */
+    private final SplittableRandom labels;
     private final List<Kind> kinds = new ArrayList<>();
     private final List<Integer> sizes;
     private final List<String> names;
@@ -54,6 +56,7 @@ final class Generator {
 
     Generator(long seed) {
         random = new SplittableRandom(seed);
+        labels = new SplittableRandom(~seed);
         EnumSet.range(Kind.GET, Kind.IMPORT).stream().filter(_ -> chance(0.12)).forEach(kinds::add);
         List<Kind> writes = List.of(Kind.PUT, Kind.MOVE, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND, Kind.DELETE);
         IntStream.range(0, 1 + random.nextInt(3)).mapToObj(_ -> pick(writes))
@@ -186,7 +189,7 @@ final class Generator {
                     Options own = options(kind, false);
                     return Request.of(kind, key, kind == Kind.GET || kind == Kind.DELETE
                             ? null
-                            : chance(0.2) ? new Text("7", 0) : text(pick(List.of(0, 300, 1_500))))
+                            : chance(0.2) ? labelled("7", 0) : text(pick(List.of(0, 300, 1_500))))
                             .with(new Options(Tokens.ADMIN, own.ttl(), own.condition(), null));
                 }).toList();
         return Request.of(Kind.TRANSACTION, "", null).with(options(Kind.DELETE, false)).with(lines);
@@ -245,17 +248,22 @@ final class Generator {
 
     private Text body(Kind kind) {
         return switch (kind) {
-            case PUT, POST, KEEP -> chance(0.2) ? new Text(pick(List.of("7", "{\"n\":0}")), 0) : text(pick(sizes));
+            case PUT, POST, KEEP -> chance(0.2) ? labelled(pick(List.of("7", "{\"n\":0}")), 0) : text(pick(sizes));
             case APPEND -> text(pick(sizes.subList(0, sizes.size() - 1)));
             case PATCH -> new Text("{\"n\":" + counter++ + "}", 0);
-            case LOCK, LEASE -> new Text(pick(TOKENS), chance(0.3) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
+            case LOCK, LEASE -> labelled(pick(TOKENS), chance(0.3) ? 0 : pick(sizes.subList(0, sizes.size() - 1)));
             case UNLOCK -> chance(0.3) ? null : new Text(pick(TOKENS), 0);
             default -> null;
         };
     }
 
     private Text text(int size) {
-        return new Text("v" + counter++, size);
+        return labelled("v" + counter++, size);
+    }
+
+    private Text labelled(String start, int size) {
+        return new Text(start, size, new Label(Label.TYPES.get(labels.nextInt(Label.TYPES.size())),
+                Label.ENCODINGS.get(labels.nextInt(Label.ENCODINGS.size()))));
     }
 
     /** A name that is rarely the other one, or inside or above it. */

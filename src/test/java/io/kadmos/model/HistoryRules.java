@@ -22,7 +22,8 @@ final class HistoryRules {
                 .anyMatch(file -> exchange.states.stream().flatMap(state -> state.entrySet().stream())
                         .anyMatch(each -> file.of(each.getKey()).type() == Mode.HISTORY
                                 && change.key().endsWith(each.getValue().version())
-                                && change.after().content().equals(each.getValue().content())))
+                                && change.after().content().equals(each.getValue().content())
+                                && change.after().label().equals(each.getValue().label())))
                 && exchange.request.kind() != Request.Kind.IMPORT;
     }
 

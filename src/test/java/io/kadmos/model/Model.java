@@ -92,7 +92,8 @@ final class Model {
         Value before = keys.get(key);
         Value after = node.read(key);
         if (after != null && after.content() == null && before != null && before.origin().isLost()) {
-            after = new Value(before.content(), after.type(), version, after.expiresAt(), after.origin().lost());
+            after = new Value(before.content(), after.type(), after.encoding(), version, after.expiresAt(),
+                    after.origin().lost());
         }
         Change change = new Change(key, before, after, version, node.now(), atCall);
         if (owner == null) {

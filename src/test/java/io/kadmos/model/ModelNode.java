@@ -227,8 +227,8 @@ final class ModelNode implements AutoCloseable {
                 Manifest.of(value.body()).isPresent()
                         ? download(Manifest.of(value.body()).orElseThrow())
                         : new String(value.body().value().array(), StandardCharsets.ISO_8859_1),
-                Representation.of(value.body()).marks().stored(), value.version().text(), value.expiresAt(),
-                Value.Origin.PLAIN)).orElse(null);
+                Representation.of(value.body()).marks().stored(), Representation.of(value.body()).contentEncoding(),
+                value.version().text(), value.expiresAt(), Value.Origin.PLAIN)).orElse(null);
     }
 
     private String download(Manifest manifest) {

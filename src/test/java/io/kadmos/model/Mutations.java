@@ -12,6 +12,7 @@ import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.CopyService;
+import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.policy.Policy;
@@ -78,6 +79,11 @@ public final class Mutations {
     /** A put with ttl=keep stores a value that never expires. */
     public static boolean keepsExpiry(WriteOptions options) {
         return false;
+    }
+
+    /** A PUT loses its Content-Encoding. */
+    public static String contentEncoding(Content content) {
+        return "";
     }
 
     /** A transaction obeys no policy. */

@@ -2,6 +2,7 @@ package io.kadmos.model;
 
 import static io.kadmos.model.Violation.require;
 
+import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ record ReadRules(Exchange exchange) {
             if (!(request.isDav() && isFolder)) {
                 checkValue(key, exchange.status(),
                         request.kind() == Kind.GET && exchange.hasSucceeded() ? exchange.response.join().body() : null);
+                checkLabel(key);
             }
         } else if (request.kind() == Kind.LIST && exchange.hasSucceeded()) {
             checkListing(key, JsonMapper.shared().readTree(exchange.response.join().body()).path("keys").valueStream()
@@ -41,6 +43,17 @@ record ReadRules(Exchange exchange) {
             checkListing(key, HREF.matcher(exchange.response.join().body()).results().map(href -> href.group(1))
                     .filter(name -> !name.endsWith("/")).collect(Collectors.toSet()),
                     name -> name.length() > key.length() && name.indexOf('/', key.length()) < 0);
+        }
+    }
+
+    private void checkLabel(String key) {
+        if (exchange.status() == 200) {
+            HttpHeaders headers = exchange.response.join().headers();
+            Label label = new Label(headers.firstValue("Content-Type").orElse(""),
+                    headers.firstValue("Content-Encoding").orElse(""));
+            require(exchange.valuesOf(key).anyMatch(value -> label
+                    .equals(value.origin().isLock() ? new Label(value.type(), value.encoding()) : value.label())),
+                    "a read returns the content type and encoding of its value", label + " in " + exchange);
         }
     }
 

@@ -51,7 +51,11 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
     }
 
     /** A body: a text that is padded with spaces. */
-    record Text(String start, int length) {
+    record Text(String start, int length, Label label) {
+
+        Text(String start, int length) {
+            this(start, length, Label.TEXT);
+        }
 
         String whole() {
             return start + " ".repeat(Math.max(0, length - start.length()));
@@ -104,7 +108,8 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
     @Override
     public String toString() {
         return shortened(kind + " " + route() + key + (destination == null ? "" : " to " + destination)
-                + (body == null ? "" : " '" + body.start + "' (" + body.whole().length() + " bytes)")
+                + (body == null ? "" : " '" + body.start + "' (" + body.whole().length() + " bytes, " + body.label
+                        + ")")
                 + (options.ttl == null ? "" : " ttl=" + options.ttl)
                 + (options.condition == Condition.NONE ? "" : " if " + options.condition)
                 + (options.idempotencyKey == null ? "" : " Idempotency-Key=" + options.idempotencyKey)

@@ -9,7 +9,7 @@ import java.util.Map;
  * @param type the stored content type
  * @param origin what the model knows from the request that wrote the value
  */
-record Value(String content, String type, String version, Instant expiresAt, Origin origin) {
+record Value(String content, String type, String encoding, String version, Instant expiresAt, Origin origin) {
 
     /** What each key counts for in addition to its name and its value. */
     private static final int OVERHEAD = 128;
@@ -31,7 +31,12 @@ record Value(String content, String type, String version, Instant expiresAt, Ori
     }
 
     Value with(Origin other) {
-        return new Value(content, type, version, expiresAt, other);
+        return new Value(content, type, encoding, version, expiresAt, other);
+    }
+
+    /** What the writer has sent. */
+    Label label() {
+        return new Label(type, encoding).withoutMarks();
     }
 
     /** Whether this is the marker of a folder whose COPY or MOVE has not finished. */
@@ -54,7 +59,8 @@ record Value(String content, String type, String version, Instant expiresAt, Ori
 
     @Override
     public String toString() {
-        return "'" + content.strip().replaceAll(" +", " ") + "' (" + content.length() + " bytes, " + type
+        return "'" + content.strip().replaceAll(" +", " ") + "' (" + content.length() + " bytes, "
+                + new Label(type, encoding)
                 + (expiresAt == null ? "" : ", expires " + expiresAt) + ")";
     }
 }

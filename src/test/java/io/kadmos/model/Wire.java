@@ -57,6 +57,9 @@ record Wire(Exchange exchange, String run, String backup) {
                 .header("Authorization", "Bearer the-token-of-" + request.options().token());
         Map<String, String> headers = conditions(request, "If-Match", "If-None-Match", "Idempotency-Key");
         headers.keySet().removeIf(name -> request.kind() == Kind.TRANSACTION && name.startsWith("If-"));
+        if (request.body() != null && request.kind() != Kind.PATCH) {
+            headers.putAll(label(request, "Content-Type", "Content-Encoding"));
+        }
         headers.forEach(http::header);
         return switch (request.kind()) {
             case COPY, MOVE -> http.header("Destination", request.route() + request.destination()).header("Overwrite",
@@ -92,6 +95,13 @@ record Wire(Exchange exchange, String run, String backup) {
         return fields;
     }
 
+    private static Map<String, String> label(Request request, String type, String encoding) {
+        Label label = request.body().label();
+        return label.encoding().isEmpty()
+                ? Map.of(type, label.type())
+                : Map.of(type, label.type(), encoding, label.encoding());
+    }
+
     private String body(Request request) {
         return switch (request.kind()) {
             case BATCH -> request.lines().stream()
@@ -121,6 +131,7 @@ record Wire(Exchange exchange, String run, String backup) {
         fields.put(method(line.kind()).toLowerCase(Locale.ROOT), line.key());
         if (line.body() != null) {
             fields.put("text", line.body().whole());
+            fields.putAll(label(line, "contentType", "contentEncoding"));
         }
         if (line.kind() == Kind.KEEP || line.options().ttl() != null) {
             fields.put("ttl", line.kind() == Kind.KEEP ? "keep" : line.options().ttl().toSeconds() + "s");
