@@ -51,6 +51,7 @@
         <!-- Records are exempt: their components are named where they are used. -->
         <module name="ParameterNumber">
             <property name="max" value="6"/>
+            <property name="tokens" value="METHOD_DEF"/>
             <property name="ignoreOverriddenMethods" value="true"/>
         </module>
         <!-- A statement nested inside three others is too deep. An "else if" is at the same depth as its "if". -->

@@ -82,8 +82,7 @@ public final class LookupDriver {
                 self, request.target(), table.closest(request.target(), settings.k()), settings.k(),
                 settings.alpha());
         RunningLookup<F> run = new RunningLookup<>(lookup, request, settings.callTimeout(), context,
-                new Watchers(observer, trace), (
-                        result, finding) -> {
+                observer, trace, (result, finding) -> {
                     running--;
                     events.accept(new NodeEvent.LookupEnded(
                             result.hops(), context.loop().uptime().minus(started)));
@@ -91,7 +90,4 @@ public final class LookupDriver {
                 });
         context.loop().execute(run::advance);
     }
-
-    /** The listeners of one lookup. */
-    record Watchers(LookupObserver observer, LookupTrace trace) {}
 }

@@ -26,7 +26,8 @@ final class RunningLookup<F> {
     private final LookupQuery<F> query;
     private final Duration callTimeout;
     private final LookupDriver.Context context;
-    private final LookupDriver.Watchers watchers;
+    private final LookupObserver observer;
+    private final LookupTrace trace;
     private final BiConsumer<LookupResult, Optional<F>> done;
     private final Duration started;
 
@@ -38,13 +39,15 @@ final class RunningLookup<F> {
             LookupQuery<F> query,
             Duration callTimeout,
             LookupDriver.Context context,
-            LookupDriver.Watchers watchers,
+            LookupObserver observer,
+            LookupTrace trace,
             BiConsumer<LookupResult, Optional<F>> done) {
         this.lookup = lookup;
         this.query = query;
         this.callTimeout = callTimeout;
         this.context = context;
-        this.watchers = watchers;
+        this.observer = observer;
+        this.trace = trace;
         this.done = done;
         this.started = context.loop().uptime();
     }
@@ -76,8 +79,7 @@ final class RunningLookup<F> {
             Optional<Reply<F>> reply = readReply(contact, result, isAtTarget ? query::read : RunningLookup::readNodes);
             Outcome outcome = outcome(result, reply);
             List<Contact> named = reply.map(Reply::named).orElse(List.of());
-            watchers.trace()
-                    .ended(new Asked(
+            trace.ended(new Asked(
                             step.hop(),
                             contact,
                             asked,
@@ -92,11 +94,11 @@ final class RunningLookup<F> {
             Contact contact, CallResult result, Function<Response, Optional<Reply<F>>> reader) {
         Optional<Reply<F>> reply = switch (result) {
             case CallResult.Responded(Response response, Duration _) -> {
-                watchers.observer().responded(contact);
+                observer.responded(contact);
                 yield reader.apply(response);
             }
             case CallResult.TimedOut() -> {
-                watchers.observer().silent(contact);
+                observer.silent(contact);
                 yield Optional.empty();
             }
             case CallResult.Refused(String _) -> Optional.empty();
@@ -112,7 +114,7 @@ final class RunningLookup<F> {
     }
 
     private void use(Contact contact, Reply<F> reply) {
-        watchers.observer().named(reply.named());
+        observer.named(reply.named());
         lookup.responded(contact.id(), reply.named());
         F found = reply.finding();
         if (found != null) {

@@ -64,9 +64,6 @@ public final class PolicyEnforcer {
     /** The reads of one cache through this node since it started. */
     public record CacheReads(LongAdder hits, LongAdder misses) {}
 
-    /** The state of the policies, which transactions share with single writes. */
-    record Rules(KeyOperations store, CacheWrites caches, Quotas quotas, ValueHistory history, int maxInFlight) {}
-
     PolicyEnforcer(KeyOperations store, LargeValues large, Node node, CacheShare memory, GatewaySettings settings) {
         this.store = store;
         this.node = node;
@@ -126,8 +123,7 @@ public final class PolicyEnforcer {
 
     /** What applies the policies to one transaction. The caller must close it. */
     public TransactionReview reviewOf(Requester requester, Transaction transaction) {
-        return new TransactionReview(this, new Rules(store, caches, quotas, history, maxInFlight), requester,
-                transaction);
+        return new TransactionReview(this, store, caches, quotas, history, maxInFlight, requester, transaction);
     }
 
     private WriteOutcome enforce(@Nullable Policy policy, Write write) throws IOException {

@@ -36,6 +36,7 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.TransactionPart;
 import io.kadmos.service.policy.WriteRules.NewBytes;
 import io.kadmos.service.policy.WriteRules.Present;
+import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.value.Representation;
 
 /**
@@ -50,16 +51,24 @@ public final class TransactionReview implements AutoCloseable {
     private static final int MAX_COPIED_BYTES = 4 << 20;
 
     private final PolicyEnforcer enforcer;
-    private final PolicyEnforcer.Rules rules;
+    private final KeyOperations store;
+    private final CacheWrites caches;
+    private final Quotas quotas;
+    private final ValueHistory history;
+    private final int maxInFlight;
     private final Requester requester;
     private final Transaction transaction;
     private final List<Runnable> claims = new ArrayList<>();
     private final Set<Policy> histories = new HashSet<>();
 
-    TransactionReview(PolicyEnforcer enforcer, PolicyEnforcer.Rules rules, Requester requester,
-            Transaction transaction) {
+    TransactionReview(PolicyEnforcer enforcer, KeyOperations store, CacheWrites caches, Quotas quotas,
+            ValueHistory history, int maxInFlight, Requester requester, Transaction transaction) {
         this.enforcer = enforcer;
-        this.rules = rules;
+        this.store = store;
+        this.caches = caches;
+        this.quotas = quotas;
+        this.history = history;
+        this.maxInFlight = maxInFlight;
         this.requester = requester;
         this.transaction = transaction;
     }
@@ -68,7 +77,7 @@ public final class TransactionReview implements AutoCloseable {
     public void prepare() {
         if (transaction.then().stream().anyMatch(step -> step instanceof Step.Put
                 && Optional.ofNullable(enforcer.policies().of(step.key())).filter(Policy::isCache).isPresent())) {
-            rules.caches().awaitSpace(requester, CacheWrites.MAX_WAIT);
+            caches.awaitSpace(requester, CacheWrites.MAX_WAIT);
         }
     }
 
@@ -89,20 +98,20 @@ public final class TransactionReview implements AutoCloseable {
     }
 
     private Step adjusted(@Nullable Policy policy, Step.Put put, @Nullable Found found) {
-        WriteRules decider = WriteRules.of(policy, put);
-        decider.requireAllowed();
+        WriteRules rules = WriteRules.of(policy, put);
+        rules.requireAllowed();
         if (policy != null && policy.keepsHistory()) {
-            rules.history().requireShortKey(policy, put.key());
+            history.requireShortKey(policy, put.key());
         }
         if (policy != null && policy.isCache()) {
-            rules.caches().awaitSpace(requester, Duration.ZERO);
+            caches.awaitSpace(requester, Duration.ZERO);
         }
-        Optional<Body> same = found != null && decider.isWriteOnce() ? readIfSame(put, found) : Optional.empty();
+        Optional<Body> same = found != null && rules.isWriteOnce() ? readIfSame(put, found) : Optional.empty();
         Present present = found == null
                 ? null
                 : new Present(Marks.parse(found.contentType()), found.version(),
                         same.isPresent() ? NewBytes.SAME : NewBytes.OTHER);
-        return switch (decider.decide(Marks.parse(put.body().contentType()), present)) {
+        return switch (rules.decide(Marks.parse(put.body().contentType()), present)) {
             case WriteRules.Refuse(var problem) -> throw problem;
             case WriteRules.Unchanged() -> new Step.Keep(put.key(), same.orElseThrow());
             case WriteRules.Store(var marks, var expiry) -> storing(put.key(), put.body(), marks, expiry);
@@ -119,7 +128,7 @@ public final class TransactionReview implements AutoCloseable {
         if (present.bytes() != put.body().value().length()) {
             return Optional.empty();
         }
-        try (var read = rules.store().read(requester, put.key(), Consistency.LINEARIZABLE)) {
+        try (var read = store.read(requester, put.key(), Consistency.LINEARIZABLE)) {
             Body stored = read.get().filter(value -> value.version().equals(present.version()))
                     .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CONFLICT)).body();
             return Optional.of(stored).filter(body -> body.value().equals(put.body().value()));
@@ -146,7 +155,7 @@ public final class TransactionReview implements AutoCloseable {
         for (Map.Entry<Policy, Long> each : growth.entrySet()) {
             claims.add(TransactionPart.ofStep(draft.isThen(), lastGrowing.getOrDefault(each.getKey(), 0))
                     .check(() -> enforcer.countingRejections(each.getKey(),
-                            () -> rules.quotas().claim(each.getKey(), each.getValue()))));
+                            () -> quotas.claim(each.getKey(), each.getValue()))));
         }
     }
 
@@ -170,14 +179,14 @@ public final class TransactionReview implements AutoCloseable {
     private void saveAll(Policies policies, Map<TransactionPart, Found> replaced) {
         int largest = replaced.values().stream().mapToInt(Found::bytes).max().orElse(0);
         int concurrency = Math.max(1,
-                Math.min(MAX_COPIED_BYTES / (largest + 1), rules.maxInFlight() / SHARE_OF_IN_FLIGHT));
+                Math.min(MAX_COPIED_BYTES / (largest + 1), maxInFlight / SHARE_OF_IN_FLIGHT));
         Requester detached = requester.detached(requester.trace());
         AtomicReference<@Nullable Problem> failure = new AtomicReference<>();
         replaced.entrySet().stream().takeWhile(_ -> failure.get() == null)
                 .gather(Gatherers.mapConcurrent(concurrency, each -> {
                     Key key = each.getValue().key();
                     try {
-                        rules.history().save(Objects.requireNonNull(policies.of(key)), detached, key);
+                        history.save(Objects.requireNonNull(policies.of(key)), detached, key);
                     } catch (Problem problem) { // throwing it would interrupt the other copies
                         failure.compareAndSet(null, each.getKey().blame(problem));
                     }
@@ -196,7 +205,7 @@ public final class TransactionReview implements AutoCloseable {
                     + " transaction can replace or delete a value of at most " + Body.MAX_VALUE_BYTES + " bytes; use a"
                     + " single write").with("limit", Body.MAX_VALUE_BYTES);
         }
-        if (transaction.keys().contains(rules.history().keyOfCopy(policy, present.key(), present.version()))) {
+        if (transaction.keys().contains(history.keyOfCopy(policy, present.key(), present.version()))) {
             throw new Problem(Kind.BAD_REQUEST, "a transaction must not name the copy that a history makes of a value"
                     + " that it replaces");
         }
@@ -215,7 +224,7 @@ public final class TransactionReview implements AutoCloseable {
                 enforcer.wasRead(key, value);
             }
         }
-        histories.forEach(rules.history().limit()::enforce);
+        histories.forEach(history.limit()::enforce);
     }
 
     @Override
