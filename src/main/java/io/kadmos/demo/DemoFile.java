@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,12 +48,8 @@ record DemoFile(String cluster, int initialNodes, int zones) {
     /** Replaces the file atomically and durably. */
     void write(Path directory) {
         try {
-            Path draft = Files.writeString(directory.resolve(NAME + ".new"),
-                    "cluster=" + cluster + "\ninitial-nodes=" + initialNodes + "\nzones=" + zones + "\n",
-                    StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
-            Files.move(draft, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-            Directories.sync(directory);
+            Directories.replace(directory.resolve(NAME),
+                    "cluster=" + cluster + "\ninitial-nodes=" + initialNodes + "\nzones=" + zones + "\n");
         } catch (IOException e) {
             throw new SettingException("cannot write " + directory.resolve(NAME) + ": " + e);
         }

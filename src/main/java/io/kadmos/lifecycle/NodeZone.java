@@ -3,13 +3,12 @@ package io.kadmos.lifecycle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.kubernetes.ZoneLookup;
+import io.kadmos.platform.files.Directories;
 
 /**
  * Determines this node's zone at startup: from the setting, or else from Kubernetes. A node that holds slots and has no
@@ -70,9 +69,7 @@ public final class NodeZone {
             if (zone.isEmpty()) {
                 Files.deleteIfExists(file);
             } else if (!zone.equals(read(file))) {
-                Path draft = Files.writeString(file.resolveSibling(FILE + ".new"), zone.get() + "\n",
-                        StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+                Directories.replace(file, zone.get() + "\n");
             }
         } catch (IOException e) {
             LOG.warn("cannot store the zone in {}: {}", file, e.toString());
