@@ -32,13 +32,6 @@ public final class Demo implements AutoCloseable {
         this.nodes = new DemoNodes(layout, application);
     }
 
-    /** Prepares a demo and calls {@link #run}. */
-    public static Demo start(DemoOptions options, Path directory, Class<?> application) {
-        Demo demo = new Demo(options, directory, application);
-        demo.run();
-        return demo;
-    }
-
     /** Starts the nodes and logs their progress. Returns when all are ready. After a failure, no node runs. */
     public void run() {
         LOG.info("starting {} nodes in this process, data under {}", layout.nodes(), layout.directory());
