@@ -92,7 +92,8 @@ public final class KeyValueService {
     /** Deletes a key, which need not exist. */
     public Written delete(Requester requester, Key key, WriteOptions options) throws IOException {
         return new AuditedOperation(requester, Action.DELETE, key).write(() -> write(
-                new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options, new Write.Delete())));
+                new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options,
+                        new Write.Delete())));
     }
 
     /**
@@ -116,8 +117,10 @@ public final class KeyValueService {
     public PendingOperation<Written> beginWrite(Requester requester, Key key, @Nullable Body value,
             WriteOptions options, CompletableFuture<?> turn) {
         Write write = value == null
-                ? new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options, new Write.Delete())
-                : new Write(requester.whileAllowed(Action.PUT, key), key, Write.Kind.PUT, options, new Write.Put(value));
+                ? new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options,
+                        new Write.Delete())
+                : new Write(requester.whileAllowed(Action.PUT, key), key, Write.Kind.PUT, options,
+                        new Write.Put(value));
         return new AuditedOperation(requester, value == null ? Action.DELETE : Action.PUT, key)
                 .beginWrite(turn, () -> policies.begin(write)
                         .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent())));

@@ -111,9 +111,10 @@ public final class LeaseService {
     public Written renew(Requester requester, Key key, Lease lease, Duration timeToLive, Conditions conditions)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
-            WriteOutcome outcome = store.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RENEW,
-                    new WriteOptions(conditions, Optional.empty(), timeToLive),
-                    new Write.Apply(new Renew(lease))));
+            WriteOutcome outcome = store
+                    .write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RENEW,
+                            new WriteOptions(conditions, Optional.empty(), timeToLive),
+                            new Write.Apply(new Renew(lease))));
             if (outcome instanceof Refused) {
                 throw lost();
             }

@@ -117,8 +117,9 @@ public final class LockService {
             throws IOException {
         requester.principal().require(Action.UPDATE, key);
         Acquire acquisition = new Acquire(holder, marks);
-        WriteOutcome outcome = policies.write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK,
-                options, new Write.Apply(acquisition)));
+        WriteOutcome outcome = policies
+                .write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK,
+                        options, new Write.Apply(acquisition)));
         if (outcome instanceof Written written) {
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
         }

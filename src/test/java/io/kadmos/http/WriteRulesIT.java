@@ -70,9 +70,9 @@ final class WriteRulesIT {
 
     /** Outside a cache, a value with the cache mark is the entry of a former cache. */
     enum Present {
-        ABSENT("", "", 0), PLAIN(OLD, "", 0), EXPIRING(OLD, "", 5), FILE(OLD, ";kadmos-mtime=1", 0),
-        CACHED(OLD, ";kadmos-cache=1", 5), CACHED_WITH_TTL(OLD, "; ;kadmos-cache=1", 5), LOCK(OLD, ";kadmos-lock=1", 5),
-        LARGE_CACHED(LARGE, ";kadmos-cache=1", 5);
+        ABSENT("", "", 0), PLAIN(OLD, "", 0), EXPIRING(OLD, "", 5), FILE(OLD, ";kadmos-mtime=1", 0), CACHED(OLD,
+                ";kadmos-cache=1", 5), CACHED_WITH_TTL(OLD, "; ;kadmos-cache=1",
+                        5), LOCK(OLD, ";kadmos-lock=1", 5), LARGE_CACHED(LARGE, ";kadmos-cache=1", 5);
 
         private final String text;
         private final String marks;
@@ -86,9 +86,9 @@ final class WriteRulesIT {
     }
 
     enum Sent {
-        PUT(NEW, "a/new", null), SAME_BYTES(OLD, "a/new", null), WITH_TTL(NEW, "a/new", "6h"),
-        KEEP(NEW, "a/new", "keep"), LONG_TYPE(NEW, "a/" + "n".repeat(120), null),
-        KEEP_LONG_TYPE(NEW, "a/" + "n".repeat(120), "keep"), DELETE("", "", null);
+        PUT(NEW, "a/new", null), SAME_BYTES(OLD, "a/new", null), WITH_TTL(NEW, "a/new", "6h"), KEEP(NEW, "a/new",
+                "keep"), LONG_TYPE(NEW, "a/" + "n".repeat(120),
+                        null), KEEP_LONG_TYPE(NEW, "a/" + "n".repeat(120), "keep"), DELETE("", "", null);
 
         private final String text;
         private final String type;
@@ -255,7 +255,8 @@ final class WriteRulesIT {
 
     private static String inBatch(String key, Sent sent) {
         return status(JsonMapper.shared()
-                .readTree(node.send("POST", "/kv/", operation(key, sent), "Content-Type: application/x-ndjson").body()));
+                .readTree(
+                        node.send("POST", "/kv/", operation(key, sent), "Content-Type: application/x-ndjson").body()));
     }
 
     private static String inTransaction(String key, Sent sent) {

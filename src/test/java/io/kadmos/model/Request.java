@@ -108,8 +108,10 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
     @Override
     public String toString() {
         return shortened(kind + " " + route() + key + (destination == null ? "" : " to " + destination)
-                + (body == null ? "" : " '" + body.start + "' (" + body.whole().length() + " bytes, " + body.label
-                        + ")")
+                + (body == null
+                        ? ""
+                        : " '" + body.start + "' (" + body.whole().length() + " bytes, " + body.label
+                                + ")")
                 + (options.ttl == null ? "" : " ttl=" + options.ttl)
                 + (options.condition == Condition.NONE ? "" : " if " + options.condition)
                 + (options.idempotencyKey == null ? "" : " Idempotency-Key=" + options.idempotencyKey)

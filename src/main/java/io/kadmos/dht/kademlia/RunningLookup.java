@@ -80,12 +80,12 @@ final class RunningLookup<F> {
             Outcome outcome = outcome(result, reply);
             List<Contact> named = reply.map(Reply::named).orElse(List.of());
             trace.ended(new Asked(
-                            step.hop(),
-                            contact,
-                            asked,
-                            elapsed().minus(asked),
-                            outcome,
-                            named.stream().map(Contact::id).toList()));
+                    step.hop(),
+                    contact,
+                    asked,
+                    elapsed().minus(asked),
+                    outcome,
+                    named.stream().map(Contact::id).toList()));
             advance();
         });
     }

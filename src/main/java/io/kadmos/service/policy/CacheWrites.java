@@ -25,7 +25,8 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
             return store.write(write);
         }
         try (var _ = memory.admitStream()) {
-            return store.write(write.with(CheckedUpload.of(content, (_, _) -> awaitSpace(write.requester(), MAX_WAIT))));
+            return store
+                    .write(write.with(CheckedUpload.of(content, (_, _) -> awaitSpace(write.requester(), MAX_WAIT))));
         }
     }
 

@@ -40,9 +40,9 @@ import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.value.Representation;
 
 /**
- * Applies the {@link WriteRules} to the writes of one transaction, as {@link PolicyEnforcer} does to a single write. It runs
- * while the transaction holds all its keys, so the values that it sees are those that the commit replaces. Closing it
- * ends its claims on quotas. For one thread.
+ * Applies the {@link WriteRules} to the writes of one transaction, as {@link PolicyEnforcer} does to a single write. It
+ * runs while the transaction holds all its keys, so the values that it sees are those that the commit replaces. Closing
+ * it ends its claims on quotas. For one thread.
  */
 public final class TransactionReview implements AutoCloseable {
 

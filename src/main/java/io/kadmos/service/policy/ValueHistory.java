@@ -91,7 +91,8 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
     /** Copies the value of a key that a transaction holds. It must not be large. @throws Problem if that fails */
     void save(Policy policy, Requester requester, Key key) {
-        try (Steps steps = new Steps(policy, new Write(requester, key, Write.Kind.PUT, WriteOptions.NONE, new Write.Delete()));
+        try (Steps steps = new Steps(policy,
+                new Write(requester, key, Write.Kind.PUT, WriteOptions.NONE, new Write.Delete()));
                 var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
                 if (!(outcome instanceof Written)) {
