@@ -166,6 +166,45 @@ final class TransactionIT {
                 .doesNotContainKey("Idempotent-Replayed");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            get a, get b, put c           | get b, get a, put c           | 200B 200A 201
+            get a, put c, delete b        | delete b, get a, put c        | 204 200A 201
+            get a, put a, get a, get b    | get b, get a, put a, get a    | 200B 200A 204 200new
+            get a, put a, get b           | put a, get a, get b           | 204 409 200B
+            put a, get a, get b           | get a, put a, get b           | 409 204 200B
+            get a, put b                  | get b, put a                  | 409 409
+            get a, get b, put c           | put a, get a, get b, delete c | 409 200A 200B 409
+            get a, get a, get b, delete c | get b, get b, get a, delete c | 200B 409 200A 204
+            """)
+    void aRetryGetsTheResultsOfItsOwnKeys(String first, String retry, String results) {
+        String prefix = "retried/" + (first + retry).hashCode() + "/";
+        node.put("/kv/" + prefix + "a", "A", ADMIN, "Content-Type: text/plain");
+        node.put("/kv/" + prefix + "b", "B", ADMIN, "Content-Type: text/plain");
+        json(run(operations(prefix, first), "Idempotency-Key: same"), 200);
+        List<String> written = values(prefix);
+
+        HttpResponse<String> response = run(operations(prefix, retry), "Idempotency-Key: same");
+
+        assertThat(json(response, 200).path("results").valueStream()
+                .map(each -> each.path("status").asInt() + each.path("text").asString("")))
+                .containsExactly(results.split(" "));
+        assertThat(response.headers().firstValue("Idempotent-Replayed")).contains("true");
+        assertThat(values(prefix)).isEqualTo(written);
+    }
+
+    @Test
+    void aRetryGetsTheFirstStatusAndTheIndexesOfItsOwnFailedConditions() {
+        String holds = "{'key':'swapped/a','ifNoneMatch':'*'}";
+        String fails = "{'key':'swapped/b','ifMatch':'*'}";
+        String lists = "],'then':[{'delete':'swapped/a'}],'else':[{'put':'swapped/b','text':''}]}";
+        json(run("{'if':[" + holds + "," + fails + lists, "Idempotency-Key: same"), 412);
+
+        JsonNode retry = json(run("{'if':[" + fails + "," + holds + lists, "Idempotency-Key: same"), 412);
+
+        assertThat(retry.path("failed").toString()).isEqualTo("[{\"index\":0,\"key\":\"swapped/b\"}]");
+    }
+
     @Test
     void needsThePermissionsOfBothListsAndOfComparedKeys() {
         for (String refused : List.of("'else':[{'delete':'team/b'}]", "'if':[{'key':'team/b','ifNoneMatch':'*'}]")) {
@@ -263,6 +302,13 @@ final class TransactionIT {
     private static List<String> values(String prefix) {
         return json(node.get("/kv/?limit=1000&prefix=" + prefix, ADMIN), 200).path("keys").valueStream()
                 .map(entry -> node.get("/kv/" + entry.path("key").asString(), ADMIN).body()).toList();
+    }
+
+    /** The transaction for a list such as "get a, put b". */
+    private static String operations(String prefix, String list) {
+        return Stream.of(list.split(", ")).map(each -> "{'" + each.replace(" ", "':'" + prefix)
+                + (each.startsWith("put") ? "','text':'new'}" : "'}"))
+                .collect(Collectors.joining(",", "{'then':[", "]}")).replace('\'', '"');
     }
 
     private static String list(int count, IntFunction<String> operation) {

@@ -138,6 +138,12 @@ final class ReleasedDataIT {
             assertThat(retry.statusCode()).isEqualTo(412);
             assertThat(retry.headers().firstValue("Idempotent-Replayed")).hasValue("true");
             assertThat(json.readTree(retry.body())).isEqualTo(json.readTree(release.resolve(RESULT)));
+            assertThat(json.readTree(node.send("POST", "/txn", """
+                    {"if":[{"key":"txn/a","ifNoneMatch":"*"}],"else":[{"get":"txn/b"},{"delete":"txn/c"},
+                      {"get":"txn/a"},{"put":"txn/a","text":"three"},{"get":"txn/c"},{"get":"txn/a"}]}""",
+                    "Idempotency-Key: once").body()).get("results"))
+                    .map(result -> result.get("status").asInt() + result.path("text").asString(""))
+                    .containsExactly("200two", "204", "200one", "204", "404", "200three");
         }
     }
 

@@ -40,6 +40,9 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
     /** The largest transaction still fits if JSON escapes every one of its bytes. */
     private static final int MAX_BODY_BYTES = 4 << 20;
     private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
+    private static final Map<String, Object> NOT_RUN = Map.of("status", HttpServletResponse.SC_CONFLICT, "detail",
+            "this operation was not run, because the first request with this Idempotency-Key did not have it; a"
+                    + " different transaction must have a new Idempotency-Key");
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Response(@Nullable List<Failed> failed, List<Map<String, Object>> results) {}
@@ -60,7 +63,7 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
             Transaction transaction = TransactionParser.parse(json, batch.parser(), body.get());
             batch.rate().countTransaction(ClientNetwork.of(request.getRemoteAddr()), transaction.keys().size());
             try (Reserved<Committed> committed = service.run(exchange.requester(), transaction, idempotencyKey)) {
-                respond(committed.get(), exchange.response());
+                respond(transaction, committed.get(), exchange.response());
             }
         }
     }
@@ -86,11 +89,17 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
         }
     }
 
-    private void respond(Committed committed, HttpServletResponse response) throws IOException {
-        List<Failed> failed = committed.failed().stream().map(each -> new Failed(each.index(), each.key().text(),
-                each.current().map(Version::text).orElse(null))).toList();
-        byte[] body = json.writeValueAsBytes(new Response(failed.isEmpty() ? null : failed,
-                committed.results().stream().map(this::members).toList()));
+    private void respond(Transaction transaction, Committed committed, HttpServletResponse response)
+            throws IOException {
+        Replay replay = new Replay(transaction, committed);
+        List<Failed> failed = (committed.isReplay() ? replay.failed() : committed.failed()).stream()
+                .map(each -> new Failed(each.index(), each.key().text(),
+                        each.current().map(Version::text).orElse(null)))
+                .toList();
+        List<Map<String, Object>> results = committed.isReplay()
+                ? replay.results().stream().map(each -> each.map(this::members).orElse(NOT_RUN)).toList()
+                : committed.results().stream().map(this::members).toList();
+        byte[] body = json.writeValueAsBytes(new Response(failed.isEmpty() ? null : failed, results));
         response.setStatus(failed.isEmpty() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_PRECONDITION_FAILED);
         if (committed.isReplay()) {
             response.setHeader("Idempotent-Replayed", "true");
