@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.id.Id;
-import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -44,9 +44,8 @@ final class DemoController {
     }
 
     @PostMapping("/demo/nodes")
-    @Parameters("count")
     DemoView add(HttpServletRequest request) {
-        String count = new Query(request.getQueryString()).once("count").orElse("1");
+        String count = new Query(request.getQueryString()).once(Parameter.COUNT).orElse("1");
         if (!count.matches("[1-9][0-9]{0,8}")) {
             throw Problem.invalid(Kind.BAD_REQUEST, "count", count, "a positive number of nodes");
         }

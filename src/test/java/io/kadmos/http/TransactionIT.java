@@ -205,6 +205,18 @@ final class TransactionIT {
         assertThat(retry.path("failed").toString()).isEqualTo("[{\"index\":0,\"key\":\"swapped/b\"}]");
     }
 
+    @ParameterizedTest
+    @CsvSource({"lockKey=lock&ID=alice, to \\\"if\\\"", "dryRun=true, dry run", "dry_run, dry run",
+            "unlock=0123456789abcdef, lease"})
+    void rejectsAParameterThatItWouldDropOnlyIfItHasAWrite(String query, String advice) {
+        HttpResponse<String> refused = node.send("POST", "/txn?" + query, operations("guarded/", "put a"), ADMIN);
+
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(refused.body()).contains(advice, "not-applied");
+        assertThat(json(node.send("POST", "/txn?" + query, operations("guarded/", "get a"), ADMIN), 200)
+                .at("/results/0/status").asInt()).isEqualTo(404);
+    }
+
     @Test
     void needsThePermissionsOfBothListsAndOfComparedKeys() {
         for (String refused : List.of("'else':[{'delete':'team/b'}]", "'if':[{'key':'team/b','ifNoneMatch':'*'}]")) {

@@ -17,7 +17,9 @@ import io.kadmos.access.AccessToken;
 import io.kadmos.access.AuditLog;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.Routes;
 import io.kadmos.problem.Problem;
@@ -169,7 +171,8 @@ public final class RequestAudit implements KeyAudit {
             line.put("key", key.text());
         } else {
             line.put("path", shortened(request.getRequestURI()));
-            List.of("prefix", "key").forEach(name -> parameter(request, name).ifPresent(text -> line.put(name, text)));
+            List.of(Parameter.PREFIX, Parameter.KEY)
+                    .forEach(each -> honoured(request, each).ifPresent(text -> line.put(each.text(), text)));
         }
     }
 
@@ -209,9 +212,11 @@ public final class RequestAudit implements KeyAudit {
         return status < 300 ? "applied" : "not-applied";
     }
 
-    private static Optional<String> parameter(HttpServletRequest request, String name) {
+    /** A parameter that the route does not honour addresses no key, and would let a client forge a line. */
+    private static Optional<String> honoured(HttpServletRequest request, Parameter parameter) {
         try {
-            return new Query(request.getQueryString()).once(name).map(RequestAudit::shortened);
+            return Endpoint.of(request).filter(endpoint -> endpoint.treatment(parameter) == Endpoint.Treatment.HONOURED)
+                    .flatMap(_ -> new Query(request.getQueryString()).once(parameter)).map(RequestAudit::shortened);
         } catch (Problem _) { // the request was rejected for the same reason
             return Optional.empty();
         }

@@ -23,7 +23,7 @@ import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.common.BodyRules;
-import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.Spools;
@@ -55,16 +55,15 @@ final class BackupController {
     }
 
     @GetMapping("/cluster/export")
-    @Parameters({"partial", "prefix", "includeCaches"})
     void export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (request.getMethod().equals("HEAD")) {
             throw new Problem(Kind.METHOD_NOT_ALLOWED, "an export must be requested with GET").withHeader("Allow",
                     "GET");
         }
         Query query = new Query(request.getQueryString());
-        boolean mayBePartial = query.flag("partial");
-        String prefix = query.partOfKey("prefix");
-        boolean includesCaches = query.flag("includeCaches");
+        boolean mayBePartial = query.flag(Parameter.PARTIAL);
+        String prefix = query.partOfKey(Parameter.PREFIX);
+        boolean includesCaches = query.flag(Parameter.INCLUDE_CACHES);
         if (!includesCaches && backups.hasCaches(prefix)) {
             response.setHeader("Kadmos-Caches", "omitted");
         }
@@ -121,7 +120,6 @@ final class BackupController {
             @Nullable List<Integer> gaps) {}
 
     @PostMapping("/cluster/import")
-    @Parameters("existing")
     Summary importBackup(HttpServletRequest request) throws IOException {
         BodyRules.refuseForms(request, BackupFormat.CONTENT_TYPE);
         BodyRules.requireLength(request);
@@ -148,7 +146,7 @@ final class BackupController {
     }
 
     private static Conditions conditions(Query query) {
-        String existing = query.once("existing").orElse("replace");
+        String existing = query.once(Parameter.EXISTING).orElse("replace");
         return switch (existing) {
             case "replace" -> Conditions.NONE;
             case "keep" -> new Conditions(null, new Tags.Any());

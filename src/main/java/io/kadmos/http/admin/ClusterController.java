@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.RestController;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.format.KeyNames;
-import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -48,16 +48,14 @@ final class ClusterController {
     }
 
     @GetMapping("/cluster/routing-table")
-    @Parameters("node")
     RoutingTableView routingTable(HttpServletRequest request) {
-        Optional<Id> other = new Query(request.getQueryString()).id("node");
+        Optional<Id> other = new Query(request.getQueryString()).id(Parameter.NODE);
         return RoutingTableView.of(other.map(cluster::routingTable).orElseGet(cluster::routingTable));
     }
 
     @GetMapping("/cluster/placement")
-    @Parameters("key")
     PlacementView placement(HttpServletRequest request) {
-        Key key = new Query(request.getQueryString()).once("key").map(keys::of)
+        Key key = new Query(request.getQueryString()).once(Parameter.KEY).map(keys::of)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
         admission.enter();
         try {
@@ -68,9 +66,9 @@ final class ClusterController {
     }
 
     @GetMapping("/cluster/stop-check")
-    @Parameters("node")
     StopCheck stopCheck(HttpServletRequest request) {
-        String name = new Query(request.getQueryString()).once("node").orElseGet(() -> status.get().self().name());
+        String name = new Query(request.getQueryString()).once(Parameter.NODE)
+                .orElseGet(() -> status.get().self().name());
         admission.enter();
         try {
             return cluster.checkStop(name, _ -> false);
@@ -80,7 +78,6 @@ final class ClusterController {
     }
 
     @GetMapping("/cluster/drain")
-    @Parameters("node")
     DrainView drainStatus(HttpServletRequest request) {
         requireAddressed(request);
         return DrainView.of(cluster.drainStatus());
@@ -88,7 +85,6 @@ final class ClusterController {
 
     @PostMapping("/cluster/drain")
     @ResponseStatus(HttpStatus.ACCEPTED)
-    @Parameters("node")
     DrainView drain(HttpServletRequest request) {
         requireAddressed(request);
         return DrainView.of(cluster.drain());
@@ -96,7 +92,7 @@ final class ClusterController {
 
     /** Behind a load balancer, a request may reach another node than the one that the operator means. */
     private void requireAddressed(HttpServletRequest request) {
-        new Query(request.getQueryString()).once("node").ifPresent(name -> {
+        new Query(request.getQueryString()).once(Parameter.NODE).ifPresent(name -> {
             String self = cluster.status().self().name();
             if (!name.equals(self)) {
                 throw new Problem(Kind.BAD_REQUEST, "this request reached " + self + "; it must be sent directly to"

@@ -2,19 +2,14 @@ package io.kadmos.http.admin;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.util.List;
-import java.util.Set;
 import org.springframework.stereotype.Component;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.EntityTags;
-import io.kadmos.http.common.Parameters;
-import io.kadmos.http.common.Query;
-import io.kadmos.problem.Problem;
-import io.kadmos.problem.Problem.Kind;
 
 /**
  * The rules of every request under {@code /cluster}, {@code /auth} and {@code /demo}: no response may be cached, and a
@@ -22,9 +17,6 @@ import io.kadmos.problem.Problem.Kind;
  */
 @Component
 final class ClusterRequests implements WebMvcConfigurer, HandlerInterceptor {
-
-    /** Ignoring one of these would apply the request to something else: this node, or all keys. */
-    private static final List<String> TARGETS = List.of("node", "key");
 
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
@@ -34,21 +26,11 @@ final class ClusterRequests implements WebMvcConfigurer, HandlerInterceptor {
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
         response.setHeader("Cache-Control", "no-store");
-        if (handler instanceof HandlerMethod method && !request.getMethod().equals("OPTIONS")) {
-            Parameters declared = method.getMethodAnnotation(Parameters.class);
-            check(new Query(request.getQueryString()), declared == null ? Set.of() : Set.of(declared.value()));
+        if (handler instanceof HandlerMethod && !request.getMethod().equals("OPTIONS")) {
+            Endpoint.of(request).orElseThrow(() -> new IllegalStateException("Endpoint has no row for " + handler))
+                    .check(request);
             EntityTags.refuseConditions(request);
         }
         return true;
-    }
-
-    private static void check(Query query, Set<String> supported) {
-        var _ = query.of(supported);
-        for (String name : TARGETS) {
-            if (!supported.contains(name) && query.once(name).isPresent()) {
-                throw new Problem(Kind.BAD_REQUEST,
-                        "the query parameter \"" + name + "\" is not supported on this request");
-            }
-        }
     }
 }

@@ -27,7 +27,7 @@ import io.kadmos.format.KeyNames;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
-import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
@@ -74,10 +74,9 @@ final class DamageController {
     record Damaged(List<String> keys, List<Integer> unlisted, @Nullable Integer next) {}
 
     @GetMapping("/cluster/damaged")
-    @Parameters("from")
     Damaged damaged(HttpServletRequest request) {
         int slots = cluster.status().slots().total();
-        int first = new Query(request.getQueryString()).once("from").map(text -> slot(text, slots)).orElse(0);
+        int first = new Query(request.getQueryString()).once(Parameter.FROM).map(text -> slot(text, slots)).orElse(0);
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<String> keys = new ArrayList<>();
         List<Integer> unlisted = new ArrayList<>();
@@ -126,9 +125,8 @@ final class DamageController {
     record Decided(List<String> kept, List<String> lost, List<String> undecided) {}
 
     @PostMapping("/cluster/damaged")
-    @Parameters("confirm")
     Decided giveUp(HttpServletRequest request) throws IOException {
-        Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
+        Optional<String> confirmed = new Query(request.getQueryString()).once(Parameter.CONFIRM);
         BodyRules.refuseForms(request, "application/json");
         BodyRules.requireLength(request);
         Optional<String> clusterId = cluster.status().clusterId().map(Id::hex);

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.RestController;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.format.KeyNames;
-import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -28,23 +28,21 @@ final class IntrospectionController {
     }
 
     @GetMapping("/cluster/lookup")
-    @Parameters({"key", "id"})
     LookupView lookup(HttpServletRequest request) {
         Id target = target(new Query(request.getQueryString()));
         return LookupView.of(cluster.lookup(target));
     }
 
     @GetMapping("/cluster/explain")
-    @Parameters("key")
     ExplainView explain(HttpServletRequest request) {
-        Key key = new Query(request.getQueryString()).once("key").map(keys::of)
+        Key key = new Query(request.getQueryString()).once(Parameter.KEY).map(keys::of)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
         return ExplainView.of(key, cluster.explain(key));
     }
 
     private Id target(Query query) {
-        Optional<Id> ofKey = query.once("key").map(keys::of).map(Key::id);
-        Optional<Id> given = query.id("id");
+        Optional<Id> ofKey = query.once(Parameter.KEY).map(keys::of).map(Key::id);
+        Optional<Id> given = query.id(Parameter.ID);
         if (ofKey.isPresent() == given.isPresent()) {
             throw new Problem(Kind.BAD_REQUEST, "the query must have exactly one of the parameters \"key\" and \"id\"");
         }

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
-import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -51,9 +51,8 @@ final class RecoveryController {
     }
 
     @PostMapping("/cluster/recover")
-    @Parameters("confirm")
     RecoveryView recover(HttpServletRequest request) throws IOException {
-        Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
+        Optional<String> confirmed = new Query(request.getQueryString()).once(Parameter.CONFIRM);
         auditPreview(request, confirmed);
         BodyRules.refuseForms(request, "application/json");
         LostDisks lost = lostDisks(request);
@@ -63,9 +62,8 @@ final class RecoveryController {
     }
 
     @PostMapping("/cluster/nodes/{id}/give-up")
-    @Parameters("confirm")
     RecoveryView giveUp(@PathVariable("id") String id, HttpServletRequest request) {
-        Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
+        Optional<String> confirmed = new Query(request.getQueryString()).once(Parameter.CONFIRM);
         auditPreview(request, confirmed);
         Id node = node(id);
         NodeStatus status = cluster.status();

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +15,6 @@ import io.kadmos.access.ClientNetwork;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
-import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.Spools;
 import io.kadmos.http.connection.ServedConnection;
@@ -85,7 +83,6 @@ public final class Batches {
     }
 
     private void check(HttpServletRequest request) {
-        var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
         if (!RequestHeaders.hasType(CONTENT_TYPE, request) || request.getHeader("Content-Encoding") != null) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "a batch must have \"Content-Type: " + CONTENT_TYPE
                     + "\", one operation per line, and no Content-Encoding").withHeader("Accept-Post", CONTENT_TYPE);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -22,10 +21,10 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.FrontEndRequests;
 import io.kadmos.http.common.KeyPath;
-import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -61,6 +60,9 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
         Optional<String> idempotencyKey = RequestHeaders.idempotencyKey(request);
         try (Reserved<Bytes> body = read(request)) {
             Transaction transaction = TransactionParser.parse(json, batch.parser(), body.get());
+            if (!transaction.steps().allMatch(Transaction.Step.Get.class::isInstance)) {
+                Endpoint.WRITING_TRANSACTION.check(request);
+            }
             batch.rate().countTransaction(ClientNetwork.of(request.getRemoteAddr()), transaction.keys().size());
             try (Reserved<Committed> committed = service.run(exchange.requester(), transaction, idempotencyKey)) {
                 respond(transaction, committed.get(), exchange.response());
@@ -69,7 +71,6 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
     }
 
     private static void check(HttpServletRequest request) {
-        var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
         CONDITIONS.stream().filter(name -> request.getHeader(name) != null).findFirst().ifPresent(name -> {
             throw new Problem(Kind.BAD_REQUEST, name + " is not supported on a transaction; add a condition to \"if\"");
         });

@@ -3,17 +3,15 @@ package io.kadmos.http.common;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.value.Lease;
 
 /**
- * Rejects the query parameters with which clients of Consul, etcd and Cloudflare KV change what a write does. Ignoring
- * one would acknowledge a write without its condition, recursion, expiry or atomicity. A parameter stays ignored on a
- * request that it would not change. Stateless.
+ * Rejects the query parameters with which clients of Consul, etcd, Cloudflare KV and Kubernetes change what a write
+ * does. Ignoring one would acknowledge a write without its condition, recursion, expiry or atomicity, or apply a dry
+ * run. A parameter stays ignored on a request that it would not change. Stateless.
  */
 final class ForeignParameters {
 
@@ -28,28 +26,19 @@ final class ForeignParameters {
 
     private ForeignParameters() {}
 
-    /** Checks the query of a request for keys. @throws Problem that names the equivalent request */
-    static void check(HttpServletRequest request) {
-        if (request.getQueryString() == null || READS.contains(request.getMethod())) {
-            return;
-        }
+    /** Checks a name that the endpoint does not honour. @throws Problem that names the equivalent request */
+    static void check(String name, Endpoint endpoint, HttpServletRequest request) {
         Query query = new Query(request.getQueryString());
-        requireLeaseInPlace(query, request);
-        for (String name : query.names()) {
-            String advice = advice(name, query, request);
-            if (advice != null) {
-                throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" is not supported; " + advice);
-            }
+        String advice = null;
+        if (ParameterNames.normalized(name).equals("dryrun")) {
+            advice = when(endpoint.rules().isWrite() && !is(OFF, name, query), "Kadmos has no dry run, so send the"
+                    + " request without the parameter only if it should take effect");
+        } else if (!READS.contains(request.getMethod())
+                && (!endpoint.isAdministrative() || endpoint == Endpoint.IMPORT)) {
+            advice = advice(name, query, request);
         }
-    }
-
-    /** A write that ignored a lease would remove or replace the lock of the next holder. */
-    private static void requireLeaseInPlace(Query query, HttpServletRequest request) {
-        boolean takesLease = request.getMethod().equals("POST") && !query.hasFunction();
-        if ((takesLease ? Stream.of("lease") : Stream.of("lease", "renew", "unlock"))
-                .flatMap(name -> query.once(name).stream()).anyMatch(Lease::isWellFormed)) {
-            throw new Problem(Kind.BAD_REQUEST, "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST"
-                    + " ?unlock=LEASE");
+        if (advice != null) {
+            throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" is not supported; " + advice);
         }
     }
 
@@ -71,7 +60,7 @@ final class ForeignParameters {
             case "value" -> when(method.equals("PUT") && request.getContentLengthLong() <= 0
                     && request.getHeader("Transfer-Encoding") == null, "send the value as the request body");
             case "expiration", "expirationttl" -> when(!WITHOUT_EXPIRY.contains(method), EXPIRY);
-            case "lease" -> when(!WITHOUT_EXPIRY.contains(method) && !method.equals("LOCK"), EXPIRY);
+            case "lease" -> when(!WITHOUT_EXPIRY.contains(method), EXPIRY);
             case "atomic" -> when(request.getRequestURI().equals(KeyPath.PREFIX) && !is(OFF, name, query),
                     "a batch is not atomic, so send a transaction to POST /txn");
             default -> null;

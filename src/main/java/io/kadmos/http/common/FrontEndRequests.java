@@ -31,7 +31,7 @@ public record FrontEndRequests(Function<HttpServletRequest, Principal> principal
         RequestTracing.Traced traced = tracing.begin(request);
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
         try {
-            ForeignParameters.check(request);
+            Endpoint.of(request).ifPresent(endpoint -> endpoint.check(request)); // else the handler returns 405
             handler.handle(new Exchange(request, response,
                     new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run(), audit)));
             status = response.getStatus();

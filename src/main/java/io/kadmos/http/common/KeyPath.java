@@ -30,7 +30,11 @@ public record KeyPath(String prefix, KeyNames names) {
 
     /** Whether a request is for the WebDAV front end, which tolerates the habits of clients that nobody can change. */
     public static boolean isOfWebDav(HttpServletRequest request) {
-        return request.getRequestURI().startsWith(WEBDAV_PREFIX) || request.getRequestURI().equals(WEBDAV_ROOT);
+        return isOfWebDav(request.getRequestURI());
+    }
+
+    static boolean isOfWebDav(String rawPath) {
+        return rawPath.startsWith(WEBDAV_PREFIX) || rawPath.equals(WEBDAV_ROOT);
     }
 
     /** The key of a path. @throws Problem if the path names none */

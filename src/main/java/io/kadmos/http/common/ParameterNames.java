@@ -1,39 +1,34 @@
 package io.kadmos.http.common;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
-/** Decides which query parameters an operation must reject instead of ignoring them. Stateless. */
+/** Recognizes misspelled query parameters. Stateless. */
 final class ParameterNames {
 
-    /**
-     * Parameters that change what an operation does. Names that clients also use for their own purposes ({@code id},
-     * {@code key}, {@code from}) and names that are safe to ignore ({@code consistency}) are not listed.
-     */
-    private static final Set<String> EFFECTS = Set.of("ttl", "initialTtl", "add", "append", "touch", "wait", "follow",
-            "values", "since", "prefix", "after", "delimiter", "limit", "existing", "partial", "confirm");
     /** Shorter names are one edit away from many unrelated words: "rtl" from "ttl", "mode" from "node". */
     private static final int DISTINCTIVE_LENGTH = 5;
 
     private ParameterNames() {}
 
-    /** Checks one name. @throws Problem if ignoring it would mislead the client */
-    static void check(String name, Set<String> supported) {
-        if (supported.contains(name)) {
-            return;
-        }
-        if (EFFECTS.contains(name)) {
+    /** Checks one name. @throws Problem if it is almost one of the supported names */
+    static void refuseNearMiss(String name, Set<String> supported) {
+        meant(name, supported).ifPresent(meant -> {
             throw new Problem(Kind.BAD_REQUEST,
-                    "the query parameter \"" + name + "\" is not supported on this request");
-        }
-        supported.stream().filter(each -> isNearMiss(normalized(name), normalized(each))).sorted().findFirst()
-                .ifPresent(meant -> {
-                    throw new Problem(Kind.BAD_REQUEST,
-                            "unknown query parameter \"" + name + "\"; did you mean \"" + meant + "\"?");
-                });
+                    "unknown query parameter \"" + name + "\"; did you mean \"" + meant + "\"?");
+        });
+    }
+
+    /** The supported name of which this one is a near miss. */
+    static Optional<String> meant(String name, Set<String> supported) {
+        return supported.contains(name)
+                ? Optional.empty()
+                : supported.stream().filter(each -> isNearMiss(normalized(name), normalized(each))).sorted()
+                        .findFirst();
     }
 
     /** A name in lower case, without separators. */

@@ -1,11 +1,9 @@
 package io.kadmos.http.common;
 
-import jakarta.servlet.http.HttpServletRequest;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,33 +16,28 @@ import io.kadmos.problem.Problem.Kind;
 /** The query string of a request, decoded as HTML forms are ({@code +} is a space). */
 public record Query(@Nullable String raw) {
 
-    private static final Set<String> FUNCTIONS = Set.of("add", "append", "touch");
-
-    /**
-     * The checked query of a request for one key. A repeated "ttl" or an unknown consistency is rejected even where it
-     * would be ignored.
-     */
-    public static Query checked(HttpServletRequest request, Set<String> supported) {
-        Query query = new Query(request.getQueryString()).of(supported);
-        var _ = query.once("ttl");
-        var _ = query.consistency();
-        return query;
-    }
-
     /** The names of all parameters. @throws Problem if one cannot be decoded */
-    public List<String> names() {
+    List<String> names() {
         return raw == null
                 ? List.of()
                 : Stream.of(raw.split("&")).filter(pair -> !pair.isEmpty()).map(Query::name).toList();
     }
 
-    /** Whether a POST with this query updates the current value instead of replacing it. */
-    public boolean hasFunction() {
-        return names().stream().anyMatch(FUNCTIONS::contains);
+    boolean has(Parameter parameter) {
+        return names().contains(parameter.text());
+    }
+
+    /** Whether the query names a lock and its holder. Either one alone asks for nothing. */
+    public boolean hasGuard() {
+        return has(Parameter.LOCK_KEY) && has(Parameter.HOLDER_ID);
     }
 
     /** The value of a parameter, if it is there. @throws Problem if it is there twice or cannot be decoded */
-    public Optional<String> once(String name) {
+    public Optional<String> once(Parameter parameter) {
+        return once(parameter.text());
+    }
+
+    Optional<String> once(String name) {
         if (raw == null) {
             return Optional.empty();
         }
@@ -61,27 +54,9 @@ public record Query(@Nullable String raw) {
         return Optional.ofNullable(found);
     }
 
-    /**
-     * The same query, checked for an operation that supports these parameters. Other names are ignored: browsers,
-     * caches and client libraries add their own.
-     *
-     * @throws Problem if a name is a near miss of a supported one, or asks for an effect of another operation
-     */
-    public Query of(Set<String> supported) {
-        return of(supported, Set.of());
-    }
-
-    /**
-     * Like {@link #of(Set)}, for an operation that gained parameters after its release. Their near misses stay ignored,
-     * because a program may already send one.
-     */
-    public Query of(Set<String> supported, Set<String> added) {
-        names().stream().filter(name -> !added.contains(name)).forEach(name -> ParameterNames.check(name, supported));
-        return this;
-    }
-
     /** Whether a parameter stands alone or is {@code true}. @throws Problem if it is not that, or {@code false} */
-    public boolean flag(String name) {
+    public boolean flag(Parameter parameter) {
+        String name = parameter.text();
         return switch (once(name).orElse("false")) {
             case "", "true" -> true;
             case "false" -> false;
@@ -100,17 +75,10 @@ public record Query(@Nullable String raw) {
         };
     }
 
-    /** The same query, for a read that always needs a quorum. @throws Problem if it asks for a local read */
-    public Query linearizable() {
-        if (consistency() == Consistency.LOCAL) {
-            throw new Problem(Kind.BAD_REQUEST, "consistency=local is supported only for reading a single key");
-        }
-        return this;
-    }
-
     /** The part of a key in a parameter, empty if it is not there. @throws Problem if no key can have it */
-    public String partOfKey(String name) {
-        String text = atMostAKey(name);
+    public String partOfKey(Parameter parameter) {
+        String name = parameter.text();
+        String text = atMostAKey(parameter);
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must not contain control characters");
         }
@@ -118,7 +86,8 @@ public record Query(@Nullable String raw) {
     }
 
     /** The text of a parameter, empty if it is not there. @throws Problem if it is longer than any key */
-    public String atMostAKey(String name) {
+    public String atMostAKey(Parameter parameter) {
+        String name = parameter.text();
         String text = once(name).orElse("");
         if (text.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BYTES) {
             throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must be at most " + Key.MAX_BYTES + " bytes");
@@ -127,7 +96,8 @@ public record Query(@Nullable String raw) {
     }
 
     /** The id in a parameter, if it is there. @throws Problem if it is no id, or is there twice */
-    public Optional<Id> id(String name) {
+    public Optional<Id> id(Parameter parameter) {
+        String name = parameter.text();
         return once(name).map(text -> {
             try {
                 return Id.parse(text);

@@ -18,10 +18,12 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Read;
 import io.kadmos.http.batch.Batches;
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.FrontEnd;
 import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.ResponseBody;
@@ -46,8 +48,6 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
 
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, COPY,"
             + " MOVE, OPTIONS";
-    /** A read ignores "ttl", so that a client can use one URL to write a key and to read it. */
-    private static final Set<String> PARAMETERS_OF_READS = Set.of("consistency", "wait", "follow", "ttl");
     /** Without a key, the service layer checks each key of a batch and filters listings. */
     private static final Set<String> METHODS_OF_ROOT = Set.of("GET", "HEAD", "POST", "PROPFIND", "MKCOL");
 
@@ -78,33 +78,28 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
     @Override
     public void handle(Exchange exchange) throws IOException {
         String path = exchange.request().getRequestURI();
-        switch (exchange.request().getMethod()) {
-            case "GET", "HEAD" -> get(exchange, path);
-            case "PUT" -> writes.put(exchange, paths.parse(path));
-            case "POST" -> post(exchange, path);
-            case "PATCH" -> writes.patch(exchange, paths.parse(path));
-            case "DELETE" -> writes.delete(exchange, folders.requireSingleKey(exchange, paths.parse(path)));
-            case "COPY", "MOVE" -> transfer(exchange);
-            case "LOCK" -> locks.lock(exchange, paths.parse(path));
-            case "UNLOCK" -> locks.unlock(exchange, paths.parse(path));
-            case "PROPFIND", "MKCOL" -> folders.handle(exchange);
-            case "OPTIONS" -> options(exchange.response());
+        switch (Endpoint.of(exchange.request()).orElseThrow(this::notAllowed)) {
+            case WATCH_PREFIX, WATCH_KEY -> streams.handle(exchange);
+            case LIST -> listings.handle(exchange);
+            case BATCH -> batches.handle(exchange);
+            case READ -> read(exchange, paths.parse(path));
+            case PUT -> writes.put(exchange, paths.parse(path));
+            case UPDATE -> writes.update(exchange, paths.parse(path));
+            case RENEW_LEASE, RELEASE_LEASE -> locks.renewOrRelease(exchange, paths.parse(path));
+            case PLAIN_POST -> writes.post(exchange, paths.parse(path));
+            case PATCH -> writes.patch(exchange, paths.parse(path));
+            case DELETE -> writes.delete(exchange, folders.requireSingleKey(exchange, paths.parse(path)));
+            case TRANSFER -> transfer(exchange);
+            case ACQUIRE_LOCK -> locks.lock(exchange, paths.parse(path));
+            case RELEASE_LOCK -> locks.unlock(exchange, paths.parse(path));
+            case PROPERTIES, MAKE_FOLDER -> folders.handle(exchange);
+            case KEY_OPTIONS -> options(exchange.response());
             default -> throw notAllowed();
         }
     }
 
-    private void get(Exchange exchange, String path) throws IOException {
-        if (new Query(exchange.request().getQueryString()).once("follow").isPresent()) {
-            streams.handle(exchange);
-        } else if (path.equals(paths.prefix())) {
-            listings.handle(exchange);
-        } else {
-            read(exchange, paths.parse(path));
-        }
-    }
-
     private void read(Exchange exchange, Key key) throws IOException {
-        Query query = Query.checked(exchange.request(), PARAMETERS_OF_READS);
+        Query query = new Query(exchange.request().getQueryString());
         Consistency consistency = query.consistency();
         Conditions conditions = EntityTags.conditions(exchange.request());
         if (consistency == Consistency.LOCAL) {
@@ -112,7 +107,7 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         }
         service.historyOf(key).ifPresent(prefix -> exchange.response().setHeader("Kadmos-History",
                 UriUtils.encode(prefix, StandardCharsets.UTF_8).replace("%2F", "/")));
-        try (Reserved<Optional<Read.Value>> found = query.once("wait").isPresent()
+        try (Reserved<Optional<Read.Value>> found = query.once(Parameter.WAIT).isPresent()
                 ? waits.read(exchange, key, conditions)
                 : service.open(exchange.requester(), key, consistency)) {
             Read.Value value = found.get().orElseThrow(() -> Outcomes.notFound(consistency));
@@ -121,29 +116,17 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         }
     }
 
-    private void post(Exchange exchange, String path) throws IOException {
-        if (path.equals(paths.prefix())) {
-            batches.handle(exchange);
-        } else if (Locks.isOfLease(new Query(exchange.request().getQueryString()))) {
-            locks.renewOrRelease(exchange, paths.parse(path));
-        } else if (isUpdate(exchange.request())) {
-            writes.update(exchange, paths.parse(path));
-        } else {
-            writes.post(exchange, paths.parse(path));
-        }
-    }
-
     private void transfer(Exchange exchange) throws IOException {
         HttpServletRequest request = exchange.request();
         CopyService.Transfer transfer = Destinations.of(request, paths);
         var _ = folders.requireSingleKey(exchange, transfer.source());
-        WriteOptions options = RequestHeaders.writeOptions(request, Query.checked(request, Set.of("ttl")).once("ttl"));
+        WriteOptions options = RequestHeaders.writeOptions(request,
+                new Query(request.getQueryString()).once(Parameter.TTL));
         exchange.stored(copies.transfer(exchange.requester(), transfer, options));
     }
 
     private static boolean isUpdate(HttpServletRequest request) {
-        Query query = new Query(request.getQueryString());
-        return query.hasFunction() || Locks.isOfLease(query);
+        return Endpoint.of(request).orElseThrow() != Endpoint.PLAIN_POST;
     }
 
     /** Class 1 is WebDAV without locking (RFC 4918 §18): LOCK and UNLOCK have the meaning that Terraform gives them. */

@@ -5,7 +5,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -19,6 +18,7 @@ import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestBody;
 import io.kadmos.http.common.RequestHeaders;
@@ -36,10 +36,6 @@ import io.kadmos.service.value.Update;
 @Component
 record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, BodyReader bodies) {
 
-    private static final Set<String> PARAMETERS_OF_VALUES = Set.of("ttl");
-    private static final Set<String> PARAMETERS_OF_UPDATES = Set.of("add", "append", "touch", "ttl", "initialTtl");
-    /** Terraform sends the ID of its lock with the state. */
-    private static final Set<String> PARAMETERS_OF_PLAIN_POSTS = Set.of("ttl", "ID", "lockKey");
     private static final List<String> METHOD_OVERRIDES = List.of("X-HTTP-Method-Override", "X-HTTP-Method",
             "X-Method-Override");
 
@@ -48,27 +44,27 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
     }
 
     private void store(Exchange exchange, Key key, @Nullable Problem ifEmpty) throws IOException {
-        Query query = Query.checked(exchange.request(), PARAMETERS_OF_VALUES);
-        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty())
-                .withTtlOfPut(query.once("ttl"));
-        Optional<String> lock = query.once("lockKey");
-        if (lock.isPresent() && query.once("ID").isPresent()) {
-            options = options.with(locks.fenced(exchange.requester(), key, options.conditions(),
-                    paths.names().of(lock.get()), query.once("ID").orElseThrow()));
-        }
+        Query query = new Query(exchange.request().getQueryString());
+        WriteOptions options = guarded(exchange, key,
+                RequestHeaders.writeOptions(exchange.request(), Optional.empty())
+                        .withTtlOfPut(query.once(Parameter.TTL)));
         Content content = RequestBody.content(exchange.request(), ifEmpty);
         exchange.stored(service.put(exchange.requester(), key, content, options));
+    }
+
+    /** Adds the conditions of {@code ?lockKey&ID}. @throws Problem if that lock is not held */
+    private WriteOptions guarded(Exchange exchange, Key key, WriteOptions options) {
+        Query query = new Query(exchange.request().getQueryString());
+        return query.hasGuard()
+                ? options.with(locks.fenced(exchange.requester(), key, options.conditions(),
+                        paths.names().of(query.once(Parameter.LOCK_KEY).orElseThrow()),
+                        query.once(Parameter.HOLDER_ID).orElseThrow()))
+                : options;
     }
 
     /** A POST without a function stores like PUT, unless anything suggests that the client meant something else. */
     void post(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        for (String name : Query.checked(request, PARAMETERS_OF_UPDATES).names()) {
-            if (!PARAMETERS_OF_PLAIN_POSTS.contains(name)) {
-                throw Problem.invalid(Kind.BAD_REQUEST, "a query parameter", name, "ttl, ID or lockKey in a POST that"
-                        + " stores a value; to update a value, use ?add=5, ?append or ?touch&ttl=30s");
-            }
-        }
         for (String name : METHOD_OVERRIDES) {
             if (request.getHeader(name) != null) {
                 throw new Problem(Kind.BAD_REQUEST, name + " is not supported; send the request with that method");
@@ -80,17 +76,17 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     void update(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        Query query = Query.checked(request, PARAMETERS_OF_UPDATES);
-        Optional<String> add = query.once("add");
-        Optional<String> append = query.once("append");
-        Optional<String> touch = query.once("touch");
+        Query query = new Query(request.getQueryString());
+        Optional<String> add = query.once(Parameter.ADD);
+        Optional<String> append = query.once(Parameter.APPEND);
+        Optional<String> touch = query.once(Parameter.TOUCH);
         if (Stream.of(add, append, touch).flatMap(Optional::stream).count() != 1
                 || append.or(() -> touch).filter(text -> !text.isEmpty()).isPresent()
-                || (touch.isPresent() && query.once("ttl").isEmpty())) {
+                || (touch.isPresent() && query.once(Parameter.TTL).isEmpty())) {
             throw new Problem(Kind.BAD_REQUEST, "an update must have exactly one of ?add=5, ?append and"
                     + " ?touch&ttl=30s");
         }
-        if (query.once("initialTtl").isPresent() && query.once("ttl").isPresent()) {
+        if (query.once(Parameter.INITIAL_TTL).isPresent() && query.once(Parameter.TTL).isPresent()) {
             throw new Problem(Kind.BAD_REQUEST, "\"initialTtl\" cannot be combined with \"ttl\" or \"touch\"");
         }
         if (append.isEmpty()) {
@@ -109,7 +105,6 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     void patch(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        var _ = Query.checked(request, PARAMETERS_OF_VALUES);
         if (!RequestHeaders.hasType(MergePatch.CONTENT_TYPE, request)) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "PATCH must have \"Content-Type: " + MergePatch.CONTENT_TYPE
                     + "\"")
@@ -123,9 +118,10 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     private void change(Exchange exchange, Key key, Update change) throws IOException {
         Query query = new Query(exchange.request().getQueryString());
-        Optional<String> ttl = query.once("ttl");
-        Written written = service.update(exchange.requester(), key, change, ttl.isEmpty(),
-                RequestHeaders.writeOptions(exchange.request(), ttl.or(() -> query.once("initialTtl"))));
+        Optional<String> ttl = query.once(Parameter.TTL);
+        WriteOptions options = guarded(exchange, key,
+                RequestHeaders.writeOptions(exchange.request(), ttl.or(() -> query.once(Parameter.INITIAL_TTL))));
+        Written written = service.update(exchange.requester(), key, change, ttl.isEmpty(), options);
         exchange.stored(written);
         HttpServletResponse response = exchange.response();
         Body value = written.applied().value();
@@ -140,8 +136,7 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     void delete(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        var _ = Query.checked(request, Set.of());
-        WriteOptions options = RequestHeaders.writeOptions(request, Optional.empty());
+        WriteOptions options = guarded(exchange, key, RequestHeaders.writeOptions(request, Optional.empty()));
         if (isUnlock(request)) {
             locks.requireNoState(exchange.requester(), key);
         }

@@ -5,7 +5,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.springframework.stereotype.Component;
@@ -18,6 +17,7 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.ResponseBody;
@@ -44,9 +44,9 @@ record Locks(LockService locks, LeaseService leases, KeyValueService values, Bod
 
     void lock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        Query query = Query.checked(request, Set.of("ttl"));
-        WriteOptions options = RequestHeaders.writeOptions(request, query.once("ttl"));
-        boolean wantsLease = query.flag("lease");
+        Query query = new Query(request.getQueryString());
+        WriteOptions options = RequestHeaders.writeOptions(request, query.once(Parameter.TTL));
+        boolean wantsLease = query.flag(Parameter.LEASE);
         String contentType = RequestHeaders.contentType(request);
         String contentEncoding = RequestHeaders.contentEncoding(request);
         BodyRules.requireLength(request);
@@ -70,18 +70,13 @@ record Locks(LockService locks, LeaseService leases, KeyValueService values, Bod
         }
     }
 
-    /** Whether a POST renews or releases a lease. Beside another function, these parameters have no meaning. */
-    static boolean isOfLease(Query query) {
-        return !query.hasFunction() && (query.once("renew").isPresent() || query.once("unlock").isPresent());
-    }
-
     /** Handles {@code POST ?renew=LEASE&ttl=} and {@code POST ?unlock=LEASE}. */
     void renewOrRelease(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        Query query = Query.checked(request, Set.of("renew", "unlock", "ttl"));
-        Optional<String> renew = query.once("renew");
-        Optional<String> unlock = query.once("unlock");
-        if (renew.isPresent() && (unlock.isPresent() || query.once("ttl").isEmpty())) {
+        Query query = new Query(request.getQueryString());
+        Optional<String> renew = query.once(Parameter.RENEW);
+        Optional<String> unlock = query.once(Parameter.UNLOCK);
+        if (renew.isPresent() && (unlock.isPresent() || query.once(Parameter.TTL).isEmpty())) {
             throw new Problem(Kind.BAD_REQUEST, "a renewal must have \"ttl\" and no \"unlock\", as in"
                     + " ?renew=LEASE&ttl=30s");
         }
@@ -89,7 +84,7 @@ record Locks(LockService locks, LeaseService leases, KeyValueService values, Bod
         Conditions conditions = RequestHeaders.conditionsOfMutation(request);
         if (renew.isPresent()) {
             exchange.stored(leases.renew(exchange.requester(), key, Lease.parse("renew", renew.get()),
-                    TimeToLive.parse(query.once("ttl").orElseThrow()), conditions));
+                    TimeToLive.parse(query.once(Parameter.TTL).orElseThrow()), conditions));
             exchange.response().setStatus(HttpServletResponse.SC_OK);
         } else {
             exchange.written(leases.release(exchange.requester(), key, Lease.parse("unlock", unlock.orElseThrow()),
@@ -99,7 +94,6 @@ record Locks(LockService locks, LeaseService leases, KeyValueService values, Bod
 
     void unlock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        var _ = Query.checked(request, Set.of("ttl")); // ignores ttl, so one URL serves LOCK and UNLOCK
         if (request.getHeader("Lock-Token") != null) {
             throw webDavUnsupported();
         }

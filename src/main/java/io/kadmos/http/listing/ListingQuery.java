@@ -1,8 +1,7 @@
 package io.kadmos.http.listing;
 
-import java.util.Set;
-
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -17,17 +16,16 @@ record ListingQuery(KeyRange range, int limit, boolean hasValues) {
     /** About one screen of keys. */
     static final int DEFAULT_LIMIT = 100;
 
-    private static final Set<String> PARAMETERS = Set.of("prefix", "after", "delimiter", "limit", "follow");
     private static final int MAX_DIGITS = 6;
 
-    /** Reads the parameters. @throws Problem if one is not valid, or not supported */
+    /** Reads the parameters. @throws Problem if one is not valid */
     static ListingQuery parse(Query query, int maxPageKeys) {
-        var _ = query.of(PARAMETERS, Set.of("values")).linearizable();
-        KeyRange range = KeyRange.of(query.partOfKey("prefix"), query.partOfKey("delimiter"));
-        String after = query.atMostAKey("after"); // a page may have said any text here
+        KeyRange range = KeyRange.of(query.partOfKey(Parameter.PREFIX), query.partOfKey(Parameter.DELIMITER));
+        String after = query.atMostAKey(Parameter.AFTER); // a page may have said any text here
         return new ListingQuery(after.isEmpty() ? range : range.after(after),
-                query.once("limit").map(text -> limit(text, maxPageKeys)).orElse(Math.min(DEFAULT_LIMIT, maxPageKeys)),
-                query.flag("values"));
+                query.once(Parameter.LIMIT).map(text -> limit(text, maxPageKeys))
+                        .orElse(Math.min(DEFAULT_LIMIT, maxPageKeys)),
+                query.flag(Parameter.VALUES));
     }
 
     private static int limit(String text, int most) {

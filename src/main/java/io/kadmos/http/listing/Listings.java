@@ -13,6 +13,7 @@ import io.kadmos.dht.register.RangePage;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.ListingStreams;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.problem.Problem;
@@ -41,7 +42,7 @@ public record Listings(KeyValueService service, ListingStreams pages, ListedValu
         response.setHeader("Cache-Control", "no-store");
         PageFormat format = new PageFormat(json, exchange.requester(), query.hasValues() ? values : null);
         if (wantsLines(request)) {
-            long limit = parameters.once("limit").isPresent() ? query.limit() : Long.MAX_VALUE;
+            long limit = parameters.once(Parameter.LIMIT).isPresent() ? query.limit() : Long.MAX_VALUE;
             response.setContentType(LINES);
             pages.stream(request, response, out -> {
                 pages.sendAll(query.range(), limit, exchange.requester(), page -> format.writeLines(page, out));

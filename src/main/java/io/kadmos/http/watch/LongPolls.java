@@ -18,6 +18,7 @@ import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.format.Durations;
 import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.problem.Problem;
@@ -139,10 +140,10 @@ public final class LongPolls {
     }
 
     private static Duration timeout(Query query) {
-        if (query.once("consistency").filter("local"::equals).isPresent()) {
+        if (query.once(Parameter.CONSISTENCY).filter("local"::equals).isPresent()) {
             throw new Problem(Kind.BAD_REQUEST, "\"wait\" cannot be combined with \"consistency=local\"");
         }
-        String text = query.once("wait").orElse("");
+        String text = query.once(Parameter.WAIT).orElse("");
         return Durations.parse(text).filter(each -> each.compareTo(MAX) <= 0)
                 .orElseThrow(() -> Problem.invalid(Kind.BAD_REQUEST, "wait", text,
                         "a duration such as 500ms, 30s or 5m, and at most " + MAX.toMinutes() + "m"));

@@ -3,7 +3,6 @@ package io.kadmos.http.watch;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.access.Action;
@@ -14,6 +13,7 @@ import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -30,20 +30,18 @@ import io.kadmos.problem.Problem.Kind;
 record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, boolean wantsInitial,
         Optional<String> since) {
 
-    private static final Set<String> OF_ONE = Set.of("follow", "values", "reset", "since", "lastEventId");
-    private static final Set<String> OF_MANY = Set.of("follow", "values", "reset", "since", "lastEventId", "prefix");
-
-    /** Reads a request. @throws Problem if something is not valid, or not known */
+    /** Reads a request. @throws Problem if something is not valid */
     static WatchQuery parse(HttpServletRequest request, KeyPath keys) {
         boolean isOfMany = request.getRequestURI().equals(KeyPath.PREFIX);
-        Query query = new Query(request.getQueryString()).of(isOfMany ? OF_MANY : OF_ONE).linearizable();
+        Query query = new Query(request.getQueryString());
         EntityTags.refuseConditions(request);
-        flag(query, "follow");
+        flag(query, Parameter.FOLLOW);
         // A client that reconnects keeps the original "since" and adds a newer ID.
         Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")).filter(id -> !id.isEmpty())
-                .or(() -> query.once("lastEventId").filter(id -> !id.isEmpty())).or(() -> query.once("since"));
-        return new WatchQuery(isOfMany ? null : keys.parse(request.getRequestURI()), query.partOfKey("prefix"),
-                flag(query, "values"), flag(query, "reset"), query.flag("initial"), since);
+                .or(() -> query.once(Parameter.LAST_EVENT_ID).filter(id -> !id.isEmpty()))
+                .or(() -> query.once(Parameter.SINCE));
+        return new WatchQuery(isOfMany ? null : keys.parse(request.getRequestURI()), query.partOfKey(Parameter.PREFIX),
+                flag(query, Parameter.VALUES), flag(query, Parameter.RESET), query.flag(Parameter.INITIAL), since);
     }
 
     /** The keys of a client that may read those with these prefixes. @throws Problem if it may read none */
@@ -59,10 +57,10 @@ record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean w
         return new WatchedKeys.Many(ranges);
     }
 
-    private static boolean flag(Query query, String name) {
-        Optional<String> value = query.once(name);
+    private static boolean flag(Query query, Parameter parameter) {
+        Optional<String> value = query.once(parameter);
         if (value.filter(text -> !text.isEmpty() && !text.equals("true")).isPresent()) {
-            throw Problem.invalid(Kind.BAD_REQUEST, name, value.get(), "true or have no value");
+            throw Problem.invalid(Kind.BAD_REQUEST, parameter.text(), value.get(), "true or have no value");
         }
         return value.isPresent();
     }

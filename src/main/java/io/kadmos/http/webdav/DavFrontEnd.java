@@ -3,7 +3,6 @@ package io.kadmos.http.webdav;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Set;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.access.AccessToken;
@@ -18,7 +17,6 @@ import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.FrontEnd;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.ListingStreams;
-import io.kadmos.http.common.Query;
 import io.kadmos.http.common.ResponseBody;
 import io.kadmos.http.common.ValueResponse;
 import io.kadmos.problem.Outcomes;
@@ -74,7 +72,6 @@ final class DavFrontEnd implements FrontEnd {
     @Override
     public void handle(Exchange exchange) throws IOException {
         HttpServletRequest request = exchange.request();
-        var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
         Destinations.refuseIfHeader(request);
         switch (request.getMethod()) {
             case "GET" -> get(exchange, file(request));

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.id.Key;
@@ -23,7 +22,6 @@ import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.ListingStreams;
-import io.kadmos.http.common.Query;
 import io.kadmos.http.problem.Clients;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -50,7 +48,6 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
         HttpServletResponse response = exchange.response();
         String path = request.getRequestURI();
         String name = keys.isRoot(path) ? "" : keys.parse(path).text();
-        var _ = new Query(request.getQueryString()).of(Set.of());
         EntityTags.refuseConditions(request);
         try (Reserved<Bytes> body = new BodyReader(MAX_BODY_BYTES, admission).read(request)) {
             if (request.getMethod().equals("PROPFIND")) {

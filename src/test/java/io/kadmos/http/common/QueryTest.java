@@ -3,11 +3,12 @@ package io.kadmos.http.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.web.MockHttpServletRequest;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.problem.Problem;
@@ -38,19 +39,23 @@ final class QueryTest {
     @ParameterizedTest
     @ValueSource(strings = {"TTL=1s", "tll=1s", "tlt=1s", "ttlMs=1", "consistancy=local"})
     void rejectsNearMissesAndIgnoresOtherNames(String query) {
-        Set<String> names = Set.of("ttl", "consistency");
-        assertThatThrownBy(() -> new Query(query).of(names)).isInstanceOf(Problem.class)
-                .hasMessageContaining("did you mean");
-        assertThat(new Query("ttl=1s&consistency=local&&t=1&url=a&_=2&").of(names).once("ttl")).contains("1s");
-        assertThat(new Query(null).of(names).raw()).isNull();
+        assertThatThrownBy(() -> checkRead(query)).isInstanceOf(Problem.class).hasMessageContaining("did you mean");
+        checkRead("ttl=1s&consistency=local&&t=1&url=a&_=2&");
+        checkRead(null);
     }
 
     @Test
     void readsIds() {
         Id id = Id.ofKey(new byte[]{1});
-        assertThat(new Query("node=" + id.hex()).id("node")).contains(id);
-        assertThat(new Query("key=a").id("node")).isEmpty();
-        assertThatThrownBy(() -> new Query("node=abc").id("node")).isInstanceOf(Problem.class)
+        assertThat(new Query("node=" + id.hex()).id(Parameter.NODE)).contains(id);
+        assertThat(new Query("key=a").id(Parameter.NODE)).isEmpty();
+        assertThatThrownBy(() -> new Query("node=abc").id(Parameter.NODE)).isInstanceOf(Problem.class)
                 .hasMessageContaining("for node: must be 40 hexadecimal digits");
+    }
+
+    private static void checkRead(@Nullable String query) {
+        MockHttpServletRequest request = new MockHttpServletRequest("GET", "/kv/k");
+        request.setQueryString(query);
+        Endpoint.READ.check(request);
     }
 }

@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.mock.web.MockHttpServletRequest;
 
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 
@@ -47,6 +49,9 @@ final class ListingQueryTest {
     }
 
     private static ListingQuery parse(@Nullable String query) {
+        MockHttpServletRequest request = new MockHttpServletRequest("GET", "/kv/");
+        request.setQueryString(query);
+        Endpoint.LIST.check(request);
         return ListingQuery.parse(new Query(query), MOST);
     }
 }

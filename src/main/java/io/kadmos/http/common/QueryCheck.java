@@ -1,0 +1,66 @@
+package io.kadmos.http.common;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Optional;
+
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.http.common.Endpoint.Treatment;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.Lease;
+
+/** Applies the row of an {@link Endpoint} to a query, and words its refusals. */
+record QueryCheck(Endpoint endpoint, Query query) {
+
+    /** Checks all names. @throws Problem for the first one that the endpoint refuses */
+    void run(HttpServletRequest request) {
+        for (String name : query.names()) {
+            Optional<Parameter> known = Parameter.named(name);
+            if (known.map(endpoint::treatment).equals(Optional.of(Treatment.HONOURED))) {
+                continue;
+            }
+            known.ifPresent(this::check);
+            ForeignParameters.check(name, endpoint, request);
+            if (endpoint == Endpoint.PLAIN_POST) {
+                ParameterNames.refuseNearMiss(name, Endpoint.UPDATE.rules().spelled());
+                throw Problem.invalid(Kind.BAD_REQUEST, "a query parameter", name, "ttl, ID or lockKey in a POST that"
+                        + " stores a value; to update a value, use ?add=5, ?append or ?touch&ttl=30s");
+            }
+            ParameterNames.refuseNearMiss(name, endpoint.rules().spelled());
+        }
+    }
+
+    private void check(Parameter parameter) {
+        if (endpoint.rules().listed().get(parameter) == Treatment.IGNORED) {
+            var _ = parameter == Parameter.CONSISTENCY ? query.consistency() : query.once(parameter);
+        } else if (endpoint.treatment(parameter) == Treatment.REFUSED) {
+            refusal(parameter).ifPresent(detail -> {
+                throw new Problem(Kind.BAD_REQUEST, detail);
+            });
+        }
+    }
+
+    /** Why a refused parameter fails the request; empty if it asks for nothing. */
+    private Optional<String> refusal(Parameter parameter) {
+        if (parameter == Parameter.CONSISTENCY) {
+            return Optional.of("consistency=local is supported only for reading a single key")
+                    .filter(_ -> query.consistency() == Consistency.LOCAL);
+        }
+        return switch (parameter.role()) {
+            case HARMLESS -> Optional.empty(); // a near miss, or in a plain POST
+            case EFFECT, TARGET -> Optional.of("the query parameter \"" + parameter.text() + "\" is not"
+                    + " supported on this request").filter(_ -> endpoint != Endpoint.PLAIN_POST);
+            case GUARD -> Optional.of("\"lockKey\" with \"ID\" is not supported on this request; " + guardAdvice())
+                    .filter(_ -> endpoint.rules().isWrite() && query.hasGuard());
+            case LEASE -> query.once(parameter).filter(Lease::isWellFormed)
+                    .map(_ -> "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST ?unlock=LEASE");
+        };
+    }
+
+    private String guardAdvice() {
+        return endpoint == Endpoint.WRITING_TRANSACTION
+                ? "add a condition on the key of the lock to \"if\""
+                : "a write under a lock must be a PUT, a POST that stores or updates, a PATCH or a DELETE of one key"
+                        + " under /kv/, or a transaction with a condition on the key of the lock";
+    }
+}

@@ -1,0 +1,271 @@
+package io.kadmos.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.type.filter.AnnotationTypeFilter;
+import org.springframework.stereotype.Controller;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.bind.annotation.RequestMapping;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.access.AuditLog;
+import io.kadmos.http.common.Endpoint;
+import io.kadmos.http.common.Endpoint.Treatment;
+import io.kadmos.http.common.Parameter;
+import io.kadmos.http.common.Routes;
+
+/** Crosses every route and method with every parameter, and compares what a node does with {@link Endpoint}. */
+@Tag("long")
+final class EndpointsIT {
+
+    private static final String NO_ID = "0".repeat(40);
+    private static final String LEASE = "0123456789abcdef";
+    private static final String LOST_LOCK = "lockKey=lock&ID=alice";
+    private static final Queue<String> AUDIT = new ConcurrentLinkedQueue<>();
+
+    @AutoClose
+    private static RunningGateway node;
+
+    /** A valid request. Its query selects the endpoint, and may have the placeholder LEASE. */
+    record Sample(Endpoint endpoint, String method, String route, String query, String body) {
+
+        /** Sends the request with further parameters, when the key "k" has the value 1 and "copy" is absent. */
+        Effect send(String more) {
+            node.send("POST", "/txn", "{\"then\":[{\"delete\":\"k\"},{\"delete\":\"copy\"},{\"delete\":\"copy/\"}]}");
+            String lease = "";
+            if (query.contains("LEASE") || endpoint == Endpoint.RELEASE_LOCK) {
+                lease = node.send("LOCK", "/kv/k?lease", "1").headers().firstValue("Kadmos-Lease").orElseThrow();
+            } else if (endpoint != Endpoint.ACQUIRE_LOCK) {
+                node.put("/kv/k", "1");
+            }
+            String before = keys();
+            Effect response = exchange(route.replace("{key}", method.equals("MKCOL") ? "copy/" : "k")
+                    .replace("{id}", NO_ID) + "?" + query.replace("LEASE", lease) + "&" + more);
+            String after = keys();
+            return new Effect(response.status(), response.refusal(),
+                    after.equals(before) ? "" : after.replaceAll("\"(etag|expiresAt)\":\"[^\"]*\"|lease=\\w+", "$1"));
+        }
+
+        /** A lookup takes "ID" for a misspelled "id". */
+        String holder() {
+            return endpoint == Endpoint.LOOKUP ? "" : "ID=alice";
+        }
+
+        String guard() {
+            return "lockKey=lock&" + holder();
+        }
+
+        private Effect exchange(String target) {
+            if (method.equals("GET") && (query.equals("follow") || route.equals("/cluster/events"))) {
+                HttpResponse<Stream<String>> stream = node.lines(target);
+                try (Stream<String> lines = stream.body()) {
+                    return new Effect(stream.statusCode(),
+                            stream.statusCode() == 400 ? lines.collect(Collectors.joining()) : "", "");
+                }
+            }
+            String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/x-ndjson";
+            HttpResponse<String> response = node.send(method, target, body, "Content-Type: " + type, "Depth: 0",
+                    "Destination: " + route.replace("{key}", "copy"));
+            return new Effect(response.statusCode(), response.statusCode() == 400 ? response.body() : "", "");
+        }
+
+        private static String keys() {
+            return node.send("POST", "/kv/", "{\"get\":\"k\"}\n{\"get\":\"copy\"}\n{\"get\":\"copy/\"}",
+                    "Content-Type: application/x-ndjson").body();
+        }
+    }
+
+    /** What a client observes. The text of the keys is empty if they are unchanged. */
+    record Effect(int status, String refusal, String keys) {}
+
+    @BeforeAll
+    static void start() {
+        node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.ALL, "alone", AUDIT::add),
+                "--kadmos.http.request-deadline=20s");
+        node.put("/kv/lock", "{\"ID\":\"bob\"}");
+    }
+
+    /** A node has no routes of the demo, whose rows are applied by the interceptor of {@code /cluster}. */
+    static Stream<Sample> samples() {
+        return Stream.of(Endpoint.values()).flatMap(endpoint -> endpoint.methods().stream()
+                .flatMap(method -> method.equals("GET") ? Stream.of("GET", "HEAD") : Stream.of(method))
+                .flatMap(method -> endpoint.routes().stream().filter(route -> !route.startsWith("/demo"))
+                        .flatMap(route -> queries(endpoint)
+                                .map(query -> new Sample(endpoint, method, route, query, body(endpoint, method,
+                                        query))))));
+    }
+
+    private static Stream<String> queries(Endpoint endpoint) {
+        return switch (endpoint) {
+            case WATCH_PREFIX, WATCH_KEY -> Stream.of("follow");
+            case UPDATE -> Stream.of("add=1", "append", "touch&ttl=2h");
+            case RENEW_LEASE -> Stream.of("renew=LEASE&ttl=2h");
+            case RELEASE_LEASE -> Stream.of("unlock=LEASE");
+            case KEY_STATUS, LOOKUP -> Stream.of("key=k");
+            case DAMAGED -> Stream.of("from=4095");
+            case DRAIN -> Stream.of("node=other"); // the node must stay
+            case CONFIRMED_RECOVERY -> Stream.of("confirm=" + NO_ID);
+            default -> Stream.of("");
+        };
+    }
+
+    private static String body(Endpoint endpoint, String method, String query) {
+        return switch (endpoint) {
+            case BATCH -> "{\"delete\":\"k\"}";
+            case TRANSACTION -> "{\"then\":[{\"get\":\"k\"}]}";
+            case WRITING_TRANSACTION -> "{\"then\":[{\"delete\":\"k\"}]}";
+            case IMPORT -> """
+                    {"kadmos":1,"cluster":"c","clusterId":"","startedAt":"2026-01-01T00:00:00Z"}
+                    {"key":"k","contentType":"text/plain","value":"Mg=="}
+                    {"keys":1}""";
+            case PLAIN_POST, PATCH, ACQUIRE_LOCK -> "2";
+            default -> method.equals("PUT") || query.equals("append") ? "2" : "";
+        };
+    }
+
+    /** A query in which the parameter asks for something. */
+    private static String asking(Sample sample, Parameter parameter) {
+        return switch (parameter) {
+            case LOCK_KEY -> sample.guard();
+            case HOLDER_ID -> LOST_LOCK;
+            case LEASE, RENEW, UNLOCK -> parameter.text() + "=" + LEASE;
+            case CONSISTENCY -> "consistency=local";
+            default -> parameter.text() + "=1";
+        };
+    }
+
+    @ParameterizedTest
+    @MethodSource("samples")
+    void treatsEveryParameterAsTheTableSays(Sample sample) {
+        Effect plain = sample.send("");
+        SoftAssertions softly = new SoftAssertions();
+        for (Parameter parameter : Parameter.values()) {
+            Treatment treatment = sample.endpoint().treatment(parameter);
+            String name = parameter.text();
+            if (treatment == Treatment.IGNORED) {
+                softly.assertThat(sample.send(asking(sample, parameter))).as("ignores " + name).isEqualTo(plain);
+            } else if (treatment == Treatment.REFUSED && !selectsAnotherRow(sample, parameter)) {
+                Effect refused = sample.send(asking(sample, parameter));
+                softly.assertThat(refused).as("refuses " + name).returns(400, Effect::status).returns("", Effect::keys);
+                if (!sample.method().equals("HEAD")) {
+                    softly.assertThat(refused.refusal()).as("names " + name).contains(name);
+                }
+            } else if (treatment == Treatment.HONOURED && plain.status() != 405) {
+                // Only a handler that reads a parameter notices that it is repeated.
+                Effect repeated = sample.send(asking(sample, parameter) + "&" + asking(sample, parameter));
+                softly.assertThat(repeated.status()).as("reads " + name).isIn(400, 405);
+                softly.assertThat(repeated.refusal()).as("reads " + name).doesNotContain("is not supported");
+            }
+        }
+        softly.assertAll();
+    }
+
+    private static boolean selectsAnotherRow(Sample sample, Parameter parameter) {
+        return (sample.endpoint() == Endpoint.PLAIN_POST || sample.query().contains("LEASE"))
+                && List.of(Parameter.ADD, Parameter.APPEND, Parameter.TOUCH, Parameter.RENEW, Parameter.UNLOCK)
+                        .contains(parameter);
+    }
+
+    /** Does not rely on the table: whether a request is a write follows from what it does to the keys. */
+    @ParameterizedTest
+    @MethodSource("samples")
+    void noWriteDropsAGuardOrADryRunAndNothingHarmlessIsRefused(Sample sample) {
+        Effect plain = sample.send("");
+        boolean changesKeys = !plain.keys().isEmpty();
+        boolean changesNodes = List.of(Endpoint.DRAIN, Endpoint.CONFIRMED_RECOVERY).contains(sample.endpoint());
+        for (String query : List.of(sample.guard(), "dryRun=true", "dry-run")) {
+            Effect effect = sample.send(query);
+            if (changesKeys || changesNodes) {
+                assertThat(effect).as(query).isNotEqualTo(plain).returns("", Effect::keys);
+                assertThat(effect.status()).as(query).isIn(400, 412);
+            } else {
+                assertThat(effect).as(query).isEqualTo(plain);
+            }
+        }
+        for (String query : sample.endpoint() == Endpoint.PLAIN_POST
+                ? List.of("lockKey=lock", "ID=alice")
+                : List.of("lockKey=lock", sample.holder(), "dryRun=false", "consistency=linearizable", "_=1")) {
+            assertThat(sample.send(query)).as(query).isEqualTo(plain);
+        }
+        if (sample.endpoint().treatment(Parameter.LOCK_KEY) == Treatment.HONOURED) {
+            assertThat(sample.send("lockKey=lock&ID=bob")).as("with the lock").isEqualTo(plain);
+        }
+    }
+
+    @Test
+    void theTableHasExactlyTheRoutesAndMethodsOfTheCode() {
+        List<String> served = new ArrayList<>(List.of("GET /kv/", "POST /kv/"));
+        for (String prefix : List.of("/kv/", "/dav/")) {
+            Stream.of(node.bean(Routes.class).methods(prefix).split(", ")).filter(method -> !method.equals("HEAD"))
+                    .forEach(method -> served.add(method + " " + prefix + "{key}"));
+        }
+        var controllers = new ClassPathScanningCandidateComponentProvider(false);
+        controllers.addIncludeFilter(new AnnotationTypeFilter(Controller.class));
+        controllers.findCandidateComponents("io.kadmos").stream()
+                .map(bean -> ClassUtils.resolveClassName(String.valueOf(bean.getBeanClassName()), null))
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .flatMap(
+                        method -> AnnotatedElementUtils.findAllMergedAnnotations(method, RequestMapping.class).stream())
+                .forEach(mapping -> Stream.of(mapping.method())
+                        .forEach(method -> Stream.of(mapping.path()).forEach(path -> served.add(method + " " + path))));
+
+        assertThat(Stream.of(Endpoint.values()).flatMap(endpoint -> endpoint.methods().stream()
+                .flatMap(method -> endpoint.routes().stream().map(route -> method + " " + route))).distinct())
+                .containsExactlyInAnyOrderElementsOf(served);
+    }
+
+    @Test
+    void theTableHonoursEveryParameterOfTheOpenApiDocument() {
+        JsonNode document = JsonMapper.shared().readTree(Path.of("src/main/resources/openapi.json"));
+        samples().forEach(sample -> document.path("paths").path(sample.route())
+                .path(sample.method().toLowerCase(Locale.ROOT)).path("parameters").valueStream()
+                .map(each -> each.has("$ref") ? document.at(each.get("$ref").asString().substring(1)) : each)
+                .filter(each -> each.get("in").asString().equals("query"))
+                .forEach(each -> assertThat(honoured(sample.method(), sample.route()))
+                        .as(sample.method() + " " + sample.route()).contains(each.get("name").asString())));
+    }
+
+    private static Stream<String> honoured(String method, String route) {
+        return samples().filter(each -> each.method().equals(method) && each.route().equals(route))
+                .flatMap(each -> Stream.of(Parameter.values())
+                        .filter(parameter -> each.endpoint().treatment(parameter) == Treatment.HONOURED))
+                .map(Parameter::text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MKCOL, /kv/?key=b/key, ''", "PROPFIND, /dav/?key=b/key, ''", "PUT, /kv/?prefix=b/, ''",
+            "POST, /txn?key=b/key&prefix=b/, ''", "GET, /nowhere?key=b/key, ''", "GET, /cluster/export?key=b/key, ''",
+            "GET, /kv/?prefix=a/&key=b/key, a/", "GET, /cluster/placement?key=a/key&prefix=b/, a/key"})
+    void theAuditLineNamesOnlyKeysThatTheRequestAddressed(String method, String target, String named) {
+        AUDIT.clear();
+        node.send(method, target, "");
+
+        JsonNode line = JsonMapper.shared().readTree(await().until(() -> AUDIT.stream()
+                .filter(each -> each.contains("\"" + method + "\"")
+                        && each.contains("\"path\":\"" + target.substring(0, target.indexOf('?')) + "\""))
+                .findFirst(), Optional::isPresent).orElseThrow());
+        assertThat(line.path("key").asString("") + line.path("prefix").asString("")).isEqualTo(named);
+    }
+}
