@@ -84,7 +84,7 @@ public final class ManualDisk implements Disk {
     }
 
     /** Makes the disk report that it is full. */
-    void fillUp() {
+    public void fillUp() {
         isFull = true;
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
@@ -25,8 +26,8 @@ public final class TombstoneCollection {
     private static final int ROWS_PER_TOMBSTONE = 4;
     /** The approximate disk space of a tombstone and its index entry. */
     private static final int TOMBSTONE_BYTES = 256;
-    /** Fewer tombstones are not worth a new epoch even if space is short. */
-    private static final int FEW_TOMBSTONES = 16;
+    /** Tombstones that take less than this fraction of the used space are not worth new epochs. */
+    private static final int NEGLIGIBLE_FRACTION = 100;
 
     private final SlotContext context;
     private final OldTombstones tombstones;
@@ -94,8 +95,8 @@ public final class TombstoneCollection {
     /**
      * Whether a slot should begin a new epoch to get rid of its tombstones: it has been active for
      * {@code forget-after}, and it has more tombstones than the limit, or they are a real share of its rows after
-     * {@code renew-after} or while space is short. A slot that is waiting to drop tombstones keeps its epoch, because a
-     * new one would restart the waiting time.
+     * {@code renew-after}, or the node needs their space. A slot that is waiting to drop tombstones keeps its epoch,
+     * because a new one would restart the waiting time.
      */
     public boolean wantsNewEpoch(Slot slot) {
         int count = context.rows().tombstones(slot);
@@ -107,10 +108,17 @@ public final class TombstoneCollection {
         Duration active = context.loop().uptime().minus(activated.uptime);
         boolean isOld = active.compareTo(context.settings().renewAfter()) > 0;
         boolean areMany = (long) count * ROWS_PER_TOMBSTONE >= context.rows().count(slot);
-        // Within the reserve, the state transfer of a new epoch might not complete.
-        boolean needsSpace = count > FEW_TOMBSTONES && context.rows().hasSpaceForAnyRecord()
-                && context.rows().tombstones() * TOMBSTONE_BYTES > context.rows().usage().freeBytes() / 2;
+        // Within the reserve, a replica that lacks a value cannot begin the new epoch, so the gain must be large.
+        boolean isUrgent = (areMany || context.rows().hasSpaceForAnyRecord()) && needsTheirSpace();
         return isLongActive && !tombstones.isPending(slot)
-                && (count > context.settings().tombstoneLimit() || ((isOld || needsSpace) && areMany));
+                && (count > context.settings().tombstoneLimit() || (isOld && areMany) || isUrgent);
+    }
+
+    /** Judges all slots together, because thousands of slots with a few tombstones each can fill a small volume. */
+    private boolean needsTheirSpace() {
+        long count = context.rows().tombstones();
+        Disk.Usage usage = context.rows().usage();
+        return count > context.settings().tombstoneLimit()
+                && count * TOMBSTONE_BYTES > Math.max(usage.freeBytes() / 2, usage.usedBytes() / NEGLIGIBLE_FRACTION);
     }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +64,38 @@ class TombstoneCollectionTest {
         assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
         node.hold(keys.getFirst(), trio.tombstone(2));
         assertThat(collection.wantsNewEpoch(SLOT)).isTrue();
+    }
+
+    @Test
+    void aFullDiskRenewsASlotWithOneTombstoneIfAllSlotsTogetherHaveMany() {
+        collection.start();
+        trio.pass(FORGET_AFTER.plus(WHILE));
+        node.hold(KEY, trio.tombstone(2));
+        node.disk.fillUp();
+        assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
+
+        spreadTombstones();
+        assertThat(collection.wantsNewEpoch(SLOT)).isTrue();
+    }
+
+    @Test
+    void aDiskAtItsReserveRenewsOnlyASlotWithALargeShareOfTombstones() {
+        collection.start();
+        trio.pass(FORGET_AFTER.plus(WHILE));
+        node.hold(KEY, trio.tombstone(2));
+        spreadTombstones();
+        node.disk.fillUp();
+        node.disk.reachReserve();
+        assertThat(collection.wantsNewEpoch(SLOT)).isTrue();
+
+        ThreeReplicaFixture.keys(20).stream().skip(1).forEach(key -> node.hold(key, trio.value(2)));
+        assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
+    }
+
+    private void spreadTombstones() {
+        Stream.iterate(0, i -> i + 1).map(i -> Key.of("elsewhere-" + i))
+                .filter(key -> !node.context.table().slotOf(key).equals(SLOT))
+                .limit(SlotSettings.DEFAULT.tombstoneLimit()).forEach(key -> node.hold(key, trio.tombstone(2)));
     }
 
     @Test
