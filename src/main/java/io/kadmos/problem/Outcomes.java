@@ -52,7 +52,8 @@ public final class Outcomes {
             case CLOCK_SKEW ->
                 "this node rejects writes with a TTL while its clock is skewed or no other node has confirmed the time";
             case UPLOAD_CLOSED -> "the upload was interrupted for too long; send the value again";
-            case CONFLICT -> "other transactions kept a key locked for too long";
+            case CONFLICT -> "conflict: other requests kept a key locked or changing for too long; retry, or let"
+                    + " fewer transactions share the key";
             case CLOSED -> "this node is shutting down";
         }).withHeader("Retry-After", "1").with("retryable", true);
     }

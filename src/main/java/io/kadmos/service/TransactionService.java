@@ -52,7 +52,7 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
         }
         // Gets alone are safe to repeat, and a client that may only read must not be able to store their result.
         Transaction transaction = new Transaction(requested.comparisons(), requested.then(), requested.otherwise(),
-                idempotencyKey.filter(_ -> writes(requested)).map(given -> retryId(given, requested))
+                idempotencyKey.filter(_ -> requested.mayWrite()).map(given -> retryId(given, requested))
                         .orElse(null));
         long gets = transaction.steps().filter(Step.Get.class::isInstance).count();
         Reserved<Boolean> memory = admission.single().hold(true,
@@ -67,10 +67,6 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                 memory.close();
             }
         }
-    }
-
-    private static boolean writes(Transaction transaction) {
-        return !transaction.steps().allMatch(Step.Get.class::isInstance);
     }
 
     /** The ID covers the keys, so that a client of other keys can neither receive the result nor be skipped for it. */
@@ -186,7 +182,7 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                     .blame(bytes > Transaction.MAX_VALUE_BYTES ? valueTooLarge(bytes) : tooLarge());
             case TransactionOutcome.Unknown() -> new Problem(Kind.OUTCOME_UNKNOWN, "the commit was not confirmed by a"
                     + " majority in time; the transaction takes effect completely or not at all")
-                    .with("retryable", transaction.retry() != null || !writes(transaction));
+                    .with("retryable", transaction.retry() != null || !transaction.mayWrite());
             case Committed _ -> throw new IllegalArgumentException("the transaction has committed");
         };
     }

@@ -163,6 +163,11 @@ public final class Node {
                 (node, done) -> node.transact(transaction, onLoop, call, done));
     }
 
+    /** Reads a key during the review of the transaction that has locked it. Another read might wait for that lock. */
+    public CompletableFuture<ReadOutcome> getLocked(Key key, Call call) {
+        return operate(refusal -> refusal, (node, done) -> node.readLocked(key, call, done));
+    }
+
     /** Prepares the upload of a value that is too large for one record. The caller must close it. */
     public Upload upload(Key key) {
         return new Upload(this, key, settings.registers().largeValues().chunkBytes());

@@ -75,12 +75,16 @@ final class NodeOperations {
         }
     }
 
+    void readLocked(Key key, Call call, Consumer<ReadOutcome> done) {
+        registers.readLocked(key, call, done);
+    }
+
     void write(Key key, Mutation mutation, Call call, Consumer<WriteOutcome> done) {
         registers.write(key, mutation, call, done);
     }
 
     void transact(Transaction transaction, Review review, Call call, Consumer<TransactionOutcome> done) {
-        parts.transaction(transaction, review, call).start(done);
+        parts.transactions().run(transaction, review, call, done);
     }
 
     UploadRun upload(Key key) {

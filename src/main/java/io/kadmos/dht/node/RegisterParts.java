@@ -2,11 +2,11 @@ package io.kadmos.dht.node;
 
 import java.time.Duration;
 
-import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
@@ -26,10 +26,8 @@ import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.register.replica.ReplicaServer;
 import io.kadmos.dht.register.transaction.AbandonedTransactions;
 import io.kadmos.dht.register.transaction.LockResolver;
-import io.kadmos.dht.register.transaction.Review;
-import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.TransactionQueue;
-import io.kadmos.dht.register.transaction.TransactionRun;
+import io.kadmos.dht.register.transaction.Transactions;
 import io.kadmos.dht.register.upkeep.CorruptionRepair;
 import io.kadmos.dht.register.upkeep.ExpirySweeper;
 import io.kadmos.dht.register.upkeep.Repair;
@@ -63,13 +61,12 @@ final class RegisterParts {
     private final StorageReports storage;
     private final StallMonitor stalls;
     private final PrefixUpkeep prefixes;
-    private final LockResolver locks;
-    private final TransactionQueue transactions;
+    private final Transactions transactions;
     private final AbandonedTransactions abandoned;
 
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
-            RegisterSettings settings, Membership membership) {
+            RegisterSettings settings, Membership membership, Features features) {
         ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
                 context.closedTimestamps());
         client = new RegisterClient(context, slots.locator(), members, settings, membership.time()::trusted,
@@ -97,8 +94,8 @@ final class RegisterParts {
         stalls = new StallMonitor(context.loop(), this::isFailing);
         prefixes = new PrefixUpkeep(replica, client, membership::peers, this::ownStorage,
                 Math.clamp(settings.rowCacheBytes() / 16, 1 << 12, 1 << 24));
-        locks = new LockResolver(client);
-        transactions = new TransactionQueue(context.loop());
+        LockResolver locks = new LockResolver(client);
+        transactions = new Transactions(client, locks, new TransactionQueue(context.loop()), features);
         abandoned = new AbandonedTransactions(replica, client, locks);
         client.handleLocksWith(locks);
         client.acceptEarlyAt(peer -> membership.peer(peer) // both came with version 0.5.0
@@ -161,8 +158,8 @@ final class RegisterParts {
         return new UploadRun(client, largeValues, collector, key);
     }
 
-    TransactionRun transaction(Transaction transaction, Review review, Call call) {
-        return new TransactionRun(client, locks, transactions, transaction, review, call);
+    Transactions transactions() {
+        return transactions;
     }
 
     DownloadRun download(Manifest manifest) {

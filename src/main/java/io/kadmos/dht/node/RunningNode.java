@@ -95,7 +95,7 @@ final class RunningNode {
         registers = new RegisterParts(context, slots,
                 new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone,
                         this::announcesFeatures),
-                ceiling, settings.registers(), membership);
+                ceiling, settings.registers(), membership, features);
         StatusReport report = new StatusReport(self, settings.bootstrap(), membership, slots, rpc,
                 new StatusReport.Watches(wrongSecrets, disk, features, registers.storage()));
         operations = new NodeOperations(self, membership, rpc, slots, registers, report);

@@ -103,6 +103,11 @@ final class StorageReports implements ClusterSpace {
     }
 
     @Override
+    public boolean isAnyFull() {
+        return reports().anyMatch(StorageReport::isFull);
+    }
+
+    @Override
     public boolean isShort() {
         return reports().anyMatch(StorageReport::isShort);
     }

@@ -13,7 +13,9 @@ public enum Feature {
     /** Large bodies stored in their own files. It changes the disk format, so it is permanent. */
     VALUE_FILES(2, true),
     /** Atomic changes of several keys. Their locks change the disk format, so it is permanent. */
-    TRANSACTIONS(3, true);
+    TRANSACTIONS(3, true),
+    /** Transactions that read a lease instead of locking it. Their records expire, so it can be turned off. */
+    LEASE_GUARDS(4, false);
 
     private final int bit;
     private final boolean isPermanent;

@@ -18,7 +18,6 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.PrefixUsage;
@@ -41,8 +40,8 @@ import io.kadmos.service.value.Representation;
 
 /**
  * Applies the {@link WriteRules} to the writes of one transaction, as {@link PolicyEnforcer} does to a single write. It
- * runs while the transaction holds all its keys, so the values that it sees are those that the commit replaces. Closing
- * it ends its claims on quotas. For one thread.
+ * runs while the transaction holds the keys that it writes, so the values that it sees are those that the commit
+ * replaces. Closing it ends its claims on quotas. For one thread.
  */
 public final class TransactionReview implements AutoCloseable {
 
@@ -128,7 +127,7 @@ public final class TransactionReview implements AutoCloseable {
         if (present.bytes() != put.body().value().length()) {
             return Optional.empty();
         }
-        try (var read = store.read(requester, put.key(), Consistency.LINEARIZABLE)) {
+        try (var read = store.readLocked(requester, put.key())) {
             Body stored = read.get().filter(value -> value.version().equals(present.version()))
                     .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CONFLICT)).body();
             return Optional.of(stored).filter(body -> body.value().equals(put.body().value()));

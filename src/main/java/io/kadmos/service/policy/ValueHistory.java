@@ -93,7 +93,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
     void save(Policy policy, Requester requester, Key key) {
         try (Steps steps = new Steps(policy,
                 new Write(requester, key, Write.Kind.PUT, WriteOptions.NONE, new Write.Delete()));
-                var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
+                var found = store.readLocked(requester, key)) {
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
                 if (!(outcome instanceof Written)) {
                     throw Outcomes.notApplied(

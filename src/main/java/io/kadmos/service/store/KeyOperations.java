@@ -135,6 +135,12 @@ public final class KeyOperations {
         return timed.awaitRead(timed.admitted(call -> hold(node.get(key, consistency, call), admission.single())));
     }
 
+    /** Reads a key for the review of the transaction that has locked it. @throws Problem if that fails */
+    public Reserved<Optional<Read.Value>> readLocked(Requester requester, Key key) {
+        Timed timed = new Timed(requester);
+        return timed.awaitRead(timed.admitted(call -> hold(node.getLocked(key, call), admission.single())));
+    }
+
     /** Reads a cache entry for a client, which delays its eviction. @throws Problem if that fails */
     public Reserved<Optional<Read.Value>> readFromCache(Requester requester, Key key, Consistency consistency,
             MemoryBudget budget) {

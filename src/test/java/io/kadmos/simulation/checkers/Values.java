@@ -1,6 +1,7 @@
 package io.kadmos.simulation.checkers;
 
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -9,6 +10,7 @@ import java.util.random.RandomGenerator;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 
 /**
  * Generates values that are distinguishable at any size: the content type identifies the attempt that wrote the value.
@@ -46,6 +48,17 @@ public final class Values {
         return body;
     }
 
+    /** Generates a lock, whose lease is derived from the attempt. */
+    public Body drawLock(int attempt) {
+        Body body = new Body(Marks.parse(TYPE + attempt).asLock(leaseOf(attempt)).stored(), Bytes.EMPTY);
+        written.put(attempt, body);
+        return body;
+    }
+
+    public static String leaseOf(int attempt) {
+        return HexFormat.of().toHexDigits((long) attempt);
+    }
+
     /** The attempt that wrote a value; empty if it is not exactly what some attempt wrote. */
     public OptionalInt writerOf(Body body) {
         OptionalInt attempt = attemptOf(body);
@@ -68,8 +81,9 @@ public final class Values {
     /** The attempt that a value's content type identifies. */
     public static OptionalInt attemptOf(Body body) {
         String type = Manifest.of(body).map(Manifest::contentType).orElse(body.contentType());
+        int end = type.contains(";") ? type.indexOf(';') : type.length();
         return type.startsWith(TYPE)
-                ? OptionalInt.of(Integer.parseInt(type, TYPE.length(), type.length(), 10))
+                ? OptionalInt.of(Integer.parseInt(type, TYPE.length(), end, 10))
                 : OptionalInt.empty();
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
@@ -28,6 +30,7 @@ import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.Transaction.Comparison;
 import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.checkers.Values;
 import io.kadmos.simulation.cluster.Cluster;
 import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.faults.Fault;
@@ -36,12 +39,14 @@ import io.kadmos.simulation.runtime.World;
 /**
  * Clients that mix transactions with single reads and writes of a few accounts, which never lose their values. Some
  * transactions also read, write or delete keys of the {@link Workload}, with its TTLs, uploads, retries, listings and
- * subscribers. In some runs, a crowd of clients hardly pauses, so that requests wait in the queues of their gateways.
+ * subscribers. Others are guarded by the lease of a lock, which the clients renew and take from each other. In some
+ * runs, a crowd of clients hardly pauses, so that requests wait in the queues of their gateways.
  * {@link TransactionHistory} judges what they see.
  */
 public final class TransactionClients {
 
     private static final int ACCOUNTS = 4;
+    private static final int LOCKS = 2;
     private static final int CLIENTS = 3;
     private static final int REQUESTS = 60;
     private static final int CROWD = 15;
@@ -51,6 +56,7 @@ public final class TransactionClients {
     private static final int MAX_USES_PER_SHARED_KEY = 20;
     private static final int MAX_RETRIES = 2;
     private static final long LONGEST_THOUGHT_NANOS = 300_000_000L;
+    private static final long LONGEST_REVIEW_NANOS = 200_000_000L;
     private static final long LONGEST_PAUSE_OF_A_CROWD_NANOS = 5_000_000L;
 
     private final World world;
@@ -59,6 +65,7 @@ public final class TransactionClients {
     private final RandomGenerator random;
     private final TransactionHistory history;
     private final List<Key> accounts;
+    private final List<Key> locks;
     private final Map<Key, Integer> uses = new HashMap<>();
     /** A clock that jumps ahead expires the stored results. */
     private final boolean retries;
@@ -73,7 +80,9 @@ public final class TransactionClients {
         this.random = new SplittableRandom(options.seed() ^ 0x74786eL);
         this.accounts = IntStream.range(0, ACCOUNTS).mapToObj(i -> Key.of("account-" + i + "-" + options.seed()))
                 .toList();
-        this.history = new TransactionHistory(world, cluster, workload, accounts);
+        this.locks = IntStream.range(0, LOCKS).mapToObj(i -> Key.of("lock-" + i + "-" + options.seed())).toList();
+        this.history = new TransactionHistory(world, cluster, workload,
+                Stream.concat(accounts.stream(), locks.stream()).toList());
         this.retries = !options.has(Fault.HOUR_STEPS) && !options.has(Fault.CLOCK_JUMPS);
         this.isCrowded = options.seed() % SEEDS_PER_CROWD == 0;
         this.left = isCrowded ? REQUESTS_OF_A_CROWD : random.nextBoolean() ? REQUESTS : 0;
@@ -119,10 +128,12 @@ public final class TransactionClients {
         int kind = random.nextInt(10);
         if (through.isEmpty()) {
             again.run();
+        } else if (random.nextInt(8) == 0) {
+            takeOrRenew(through.get(), drawLock(), again);
         } else if (kind < 2) {
             read(through.get(), drawAccount(), drawTimeout(), _ -> again.run());
         } else if (kind < (isCrowded ? 7 : 4)) {
-            write(through.get(), drawAccount(), again);
+            write(through.get(), put(drawAccount(), null), again);
         } else {
             transact(through.get(), history.begin(drawTransaction()), 0, again);
         }
@@ -151,9 +162,25 @@ public final class TransactionClients {
         });
     }
 
-    private void write(Machine through, Key key, Runnable done) {
+    /** A new holder reads an account at once, as it would to continue the work of its predecessor. */
+    private void takeOrRenew(Machine through, Key lock, Runnable done) {
+        if (history.lastSeen(lock).isEmpty() || random.nextBoolean()) {
+            write(through, acquisition(lock), () -> drawMachine()
+                    .ifPresentOrElse(other -> read(other, drawAccount(), drawTimeout(), _ -> done.run()), done));
+            return;
+        }
+        Mutation renewal = new Mutation(OpId.once(random.nextLong()), new Conditions(new Conditions.Tags.Any(), null),
+                new Mutation.Effect.Update(present -> new Mutation.Next.Value(Objects.requireNonNull(present)), null));
+        call(through, node -> node.write(lock, renewal, Call.within(drawTimeout())), _ -> done.run());
+    }
+
+    private Step.Put acquisition(Key lock) {
+        return new Step.Put(lock, workload.values().drawLock(workload.history().nextNumber()), null, false);
+    }
+
+    private void write(Machine through, Step.Put put, Runnable done) {
+        Key key = put.key();
         List<Comparison> condition = random.nextBoolean() ? List.of(unchanged(key)) : List.of();
-        Step.Put put = put(key, null);
         TransactionHistory.Pending pending = history.begin(new Transaction(condition, List.of(put), List.of(), null));
         Mutation mutation = new Mutation(OpId.once(random.nextLong()),
                 condition.isEmpty() ? Conditions.NONE : condition.getFirst().conditions(),
@@ -165,7 +192,7 @@ public final class TransactionClients {
     }
 
     private void transact(Machine through, TransactionHistory.Pending pending, int retry, Runnable done) {
-        call(through, node -> node.transact(pending.transaction(), Review.NONE, Call.within(drawTimeout())),
+        call(through, node -> node.transact(pending.transaction(), drawReview(), Call.within(drawTimeout())),
                 outcome -> {
                     boolean isOpen = pending.end(outcome);
                     if (isOpen && pending.transaction().retry() != null && retry < MAX_RETRIES) {
@@ -175,6 +202,14 @@ public final class TransactionClients {
                         done.run();
                     }
                 });
+    }
+
+    /** A slow review widens the gap between the read of a guard and the commit. */
+    private Review drawReview() {
+        long delay = random.nextLong(LONGEST_REVIEW_NANOS);
+        return isCrowded || random.nextInt(4) > 0
+                ? Review.NONE
+                : (draft, done) -> world.scheduler().after(delay, () -> Review.NONE.check(draft, done));
     }
 
     /** Reports the first of the outcome and, as null, a broken connection. */
@@ -212,6 +247,15 @@ public final class TransactionClients {
                 then.add(put(key, null));
             }
         }
+        for (Key lock : locks) {
+            if (history.lastSeen(lock).isPresent() && random.nextInt(3) == 0) {
+                comparisons.add(new Comparison(lock, Conditions.NONE, Values.leaseOf(history.lastWriter(lock))));
+                otherwise.add(new Step.Get(lock));
+            }
+        }
+        if (writes && random.nextInt(8) == 0) {
+            then.add(acquisition(drawLock()));
+        }
         drawSharedKey().ifPresent(key -> then.add(drawStep(key)));
         if (then.isEmpty()) {
             then.add(new Step.Get(drawAccount()));
@@ -248,6 +292,10 @@ public final class TransactionClients {
 
     private Comparison unchanged(Key key) {
         return new Comparison(key, Conditions.NONE.andUnchanged(history.lastSeen(key)));
+    }
+
+    private Key drawLock() {
+        return locks.get(random.nextInt(LOCKS));
     }
 
     private Key drawAccount() {

@@ -1,7 +1,6 @@
 package io.kadmos.simulation.clients;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,6 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.TransactionKeys;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.NotApplied;
@@ -71,6 +71,11 @@ public final class TransactionHistory {
 
     Optional<Version> lastSeen(Key key) {
         return Optional.ofNullable(lastSeen.get(key));
+    }
+
+    /** The attempt that wrote the value that a client saw last. A renewal of a lock keeps that number. */
+    int lastWriter(Key key) {
+        return access(key, lastSeen(key)).value();
     }
 
     void read(long calledAt, Key key, Optional<Read.Value> value) {
@@ -243,7 +248,8 @@ public final class TransactionHistory {
         operations.stream().flatMap(operation -> operation.reads().stream()).filter(refused::contains).findFirst()
                 .ifPresent(read -> world.findings().add("a value was read that was reported as not applied: " + read));
         for (Key key : accounts) {
-            Collection<Integer> values = cluster.invariants().traces(key).writers().values();
+            List<Integer> values = cluster.invariants().traces(key).writers().values().stream()
+                    .filter(value -> !Marks.isLock(workload.values().of(value))).toList(); // a renewal repeats it
             if (Set.copyOf(values).size() < values.size()) {
                 world.findings().add(key, "a write was applied twice");
             }

@@ -24,7 +24,10 @@ public record Topology(Rule rule, int zones) {
         NEAREST, BALANCED,
         /** No setting: the bootstrap record decides. */
         AUTO,
-        /** Balanced, except on the first machine. The rule changes when that machine leaves or returns. */
+        /**
+         * Balanced, except on the first machine, which also keeps the guards of transactions off. Both change when that
+         * machine leaves or returns.
+         */
         FIRST_DECLINES,
         /** Balanced, and the first machine has no zone. */
         FIRST_UNLABELLED
@@ -46,8 +49,9 @@ public record Topology(Rule rule, int zones) {
         }
         boolean declines = rule == Rule.NEAREST || (rule == Rule.FIRST_DECLINES && machine == 0);
         boolean isLabelled = zones > 0 && (rule != Rule.FIRST_UNLABELLED || machine > 0);
+        NodeProfile own = declines && rule == Rule.FIRST_DECLINES ? profile.declining(Feature.LEASE_GUARDS) : profile;
         return (declines
-                ? profile.declining(Feature.BALANCED_PLACEMENT)
-                : profile.requesting(Feature.BALANCED_PLACEMENT)).inZone(isLabelled ? "zone-" + machine % zones : null);
+                ? own.declining(Feature.BALANCED_PLACEMENT)
+                : own.requesting(Feature.BALANCED_PLACEMENT)).inZone(isLabelled ? "zone-" + machine % zones : null);
     }
 }

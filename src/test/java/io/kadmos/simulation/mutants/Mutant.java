@@ -258,7 +258,7 @@ enum Mutant {
     COMPARED_KEY_UNLOCKED(Shape.TRANSACTIONS, "register.coordinator.write.ComparedKeyUnlockedMutant",
             "register.coordinator.write.LockRound#decide"),
     /** A transaction that writes nothing returns its reads although it was aborted. */
-    ELSE_WITHOUT_COMMIT(Shape.TRANSACTIONS, "register.transaction.ElseWithoutCommitMutant",
+    ELSE_WITHOUT_COMMIT(Shape.ABORTED_BEFORE_ITS_LAST_LOCK, "register.transaction.ElseWithoutCommitMutant",
             "register.transaction.TransactionRecords#abort"),
     /** A reader that finds no record returns the value under the lock. */
     ABSENT_RETURNS_OLD(Shape.READER_PAUSED_AT_A_LOCK, "register.transaction.AbsentReturnsOldMutant",
@@ -296,6 +296,70 @@ enum Mutant {
     /** A replica stores a lock in a directory that older versions can open. */
     LOCK_BEFORE_FORMAT(Shape.LOCK_BEFORE_THE_GATE, "storage.LockBeforeFormatMutant",
             "storage.NodeMetadata#requirePermanent"),
+    /** A transaction returns the values of its first collect. */
+    COLLECTED_ONCE(Shape.INTERLEAVED_COLLECTS, "register.transaction.CollectedOnceMutant",
+            "register.transaction.Collects#isOneMoment"),
+    /** The second read of a key starts as soon as its first read has ended. */
+    COLLECTS_OVERLAP(Shape.INTERLEAVED_COLLECTS, "register.transaction.CollectsOverlapMutant",
+            "register.transaction.Collects#read"),
+    /** The local reads count as the first collect. */
+    HINT_IS_A_COLLECT(Shape.INTERLEAVED_COLLECTS, "register.transaction.HintIsACollectMutant",
+            "register.transaction.Collects#read"),
+    /** A key that is absent in two collects counts as unchanged. */
+    ABSENT_IS_EQUAL(Shape.INTERLEAVED_COLLECTS, "register.transaction.AbsentIsEqualMutant",
+            "register.transaction.Collects$Stamp#of"),
+    /** A key without a record counts as unchanged although its epoch has changed. */
+    ABSENT_ACROSS_EPOCHS(Shape.INTERLEAVED_COLLECTS, "register.transaction.AbsentAcrossEpochsMutant",
+            "register.transaction.Collects$Stamp#of"),
+    /** A collect returns the value under the lock of a committed transaction. */
+    COLLECT_IGNORES_LOCK(Shape.COLLECT_UNDER_A_LOCK, "register.coordinator.CollectIgnoresLockMutant",
+            "register.coordinator.RegisterClient#observe", "register.coordinator.RegisterClient#read"),
+    /** A transaction that writes nothing stores no result for its retries. */
+    REFUSED_WITHOUT_RESULT(Shape.COPY_AFTER_A_REFUSAL, "register.transaction.RefusedWithoutResultMutant",
+            "register.transaction.TransactionRun#storeResult"),
+    /** Each key of a transaction expires by the time of its own round. */
+    EXPIRY_PER_KEY(Shape.EXPIRY_BETWEEN_TWO_LOCKS, "register.transaction.ExpiryPerKeyMutant",
+            "register.transaction.LockedKeys#hasMixedExpiry"),
+    /** A read passes the lock of a guarded transaction. */
+    READ_PASSES_MARK(Shape.SUCCESSOR_READS, "register.transaction.ReadPassesMarkMutant",
+            "register.transaction.TransactionRecords$State$Open#isGuarded"),
+    /** A collect passes the lock of a guarded transaction. */
+    COLLECT_PASSES_MARK(Shape.SUCCESSOR_COLLECTS, "register.transaction.CollectPassesMarkMutant",
+            "register.transaction.TransactionRun$Reads#read",
+            "register.transaction.TransactionRecords$State$Open#isGuarded"),
+    /** The read of a guard passes the lock of another guarded transaction. */
+    VALIDATION_PASSES_MARK(Shape.GUARD_UNDER_A_GUARDED_LOCK, "register.transaction.ValidationPassesMarkMutant",
+            "register.transaction.LockResolver#inspect"),
+    /** A transaction reads its guard before it holds its locks. */
+    VALIDATED_BEFORE_LOCKS(Shape.LEASE_ENDS_BEFORE_THE_LOCKS, "register.transaction.ValidatedBeforeLocksMutant",
+            "register.transaction.LockingAttempt#lockAll", "register.transaction.LockingAttempt#readGuard"),
+    /** A read that has waited for a guarded transaction returns the value under its lock. */
+    OLD_VALUE_AFTER_WAIT(Shape.SUCCESSOR_READS, "register.transaction.OldValueAfterWaitMutant",
+            "register.transaction.LockResolver#remove"),
+    /** The read of a guard waits for a younger transaction. */
+    VALIDATION_WITHOUT_PRIORITY(Shape.CROSSED_GUARDS, "register.coordinator.ValidationWithoutPriorityMutant",
+            "register.coordinator.RegisterClient#observe"),
+    /** A review reads a key of its transaction like any client. */
+    REVIEW_WAITS_FOR_ITSELF(Shape.REVIEW_READS_ITS_KEY, "register.coordinator.ReviewWaitsForItselfMutant",
+            "register.coordinator.RegisterClient#readLocked"),
+    /** A slow transaction that readers have aborted does not lock its guard. */
+    SLOW_GUARD_UNLOCKED(Shape.SLOW_REVIEW_BESIDE_A_READER, "register.transaction.SlowGuardUnlockedMutant",
+            "register.transaction.TransactionRun#wasAbortedAfter"),
+    /** A committed record keeps the expiry of the open one. */
+    COMMIT_KEEPS_TTL(Shape.OUTAGE_AFTER_A_GUARDED_COMMIT, "register.transaction.CommitKeepsTtlMutant",
+            "register.transaction.TransactionRecords#store"),
+    /** A retry whose lease has ended ignores the stored result. */
+    LOST_LEASE_IGNORES_RESULT(Shape.RETRY_AFTER_THE_LEASE, "register.transaction.LostLeaseIgnoresResultMutant",
+            "register.transaction.LockedKeys#earlierOutcome"),
+    /** Version 0.5.0 takes the record of a guarded transaction for an ordinary one. */
+    OPEN_LOOKS_ORDINARY(Shape.READ_BY_THE_RELEASE, "register.transaction.OpenLooksOrdinaryMutant",
+            "register.transaction.TransactionCodec#ofOpen"),
+    /** Version 0.5.0 takes the record of a guarded transaction for a committed one. */
+    OPEN_LOOKS_COMMITTED(Shape.READ_BY_THE_RELEASE, "register.transaction.OpenLooksCommittedMutant",
+            "register.transaction.TransactionCodec#ofOpen"),
+    /** A result is stored under a key that version 0.5.0 does not read. */
+    RESULT_MOVED(Shape.READ_BY_THE_RELEASE, "record.ResultMovedMutant",
+            "record.TransactionKeys#ofResult"),
     /** A member accepts early although it holds a newer record than the basis. */
     BASIS_IGNORED(Shape.INTERRUPTED, "register.replica.BasisIgnoredMutant",
             "register.replica.Acceptor#admitsEarly"),

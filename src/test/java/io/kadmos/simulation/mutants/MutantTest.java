@@ -25,14 +25,13 @@ class MutantTest {
     private static long seed(Mutant mutant) {
         return switch (mutant) {
             case RESPONSE_BEFORE_DURABLE, CEILING_OF_ONE_EPOCH, DECREE_NOT_DURABLE -> 2;
-            case GUARD_OFF -> 2;
+            case GUARD_OFF, VALIDATION_WITHOUT_PRIORITY -> 2;
             case CHOSEN_BY_ONE, FUNCTION_APPLIED_ONCE -> 3;
             case MEMBER_COUNTED_TWICE -> 3;
             case RECORD_READ_LOCALLY, PRESENT_FORGOTTEN -> 4;
             case CHUNKS_DELETED_ON_ERROR -> 14;
             case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED, LEAVES_UNRELEASED -> 11;
             case COMPARED_KEY_UNLOCKED -> 6;
-            case ELSE_WITHOUT_COMMIT -> 22;
             case EARLY_WHEN_FULL, PROMISE_UNCHECKED, ONE_PROMISE_IS_CHOSEN -> 3;
             case LISTED_BY_ONE -> 29;
             case DECREES_IGNORED -> 122;

@@ -9,6 +9,8 @@ import io.kadmos.dht.register.coordinator.write.EarlyCases;
 import io.kadmos.dht.register.coordinator.write.IdempotencyRecordCases;
 import io.kadmos.dht.register.coordinator.write.SentCases;
 import io.kadmos.dht.register.replica.EarlyOverAnAbsence;
+import io.kadmos.dht.register.transaction.InterleavedCollects;
+import io.kadmos.dht.register.transaction.ReleasedLayout;
 import io.kadmos.dht.register.upkeep.LockInANewEpoch;
 import io.kadmos.dht.slot.transfer.EqualToItself;
 import io.kadmos.dht.slot.transfer.StoredLate;
@@ -21,6 +23,7 @@ import io.kadmos.simulation.scenarios.ClockScenarios;
 import io.kadmos.simulation.scenarios.CompetingWritersScenario;
 import io.kadmos.simulation.scenarios.DiskScenarios;
 import io.kadmos.simulation.scenarios.DiskSpaceScenarios;
+import io.kadmos.simulation.scenarios.GuardScenarios;
 import io.kadmos.simulation.scenarios.LargeValueScenarios;
 import io.kadmos.simulation.scenarios.LeaseScenarios;
 import io.kadmos.simulation.scenarios.PlacementScenarios;
@@ -78,6 +81,37 @@ public enum Shape {
     LOCK_OF_AN_ABSENT_KEY(TransactionScenarios::lockOfAnAbsentKey),
     /** A write is retried after many transactions on its key. */
     RETRY_BEHIND_TRANSACTIONS(TransactionScenarios::retryBehindTransactions),
+    /** A transaction reads a key that a committed transaction still holds. */
+    COLLECT_UNDER_A_LOCK(TransactionScenarios::collectUnderALock),
+    /** All nodes stop between the commit of a guarded transaction and its writes. */
+    OUTAGE_AFTER_A_GUARDED_COMMIT(TransactionScenarios::outageAfterAGuardedCommit),
+    /** Keys change between the reads of a transaction. */
+    INTERLEAVED_COLLECTS(rare("a transaction returns values that never existed together",
+            InterleavedCollects::returnsNoMoment)),
+    /** An older node reads what a transaction has stored. */
+    READ_BY_THE_RELEASE(rare("version 0.5.0 misreads a transaction", ReleasedLayout::isMisread)),
+    /** The next holder of a lock reads a key that its predecessor is about to write. */
+    SUCCESSOR_READS(GuardScenarios::successorReads),
+    /** The next holder of a lock reads that key in a transaction. */
+    SUCCESSOR_COLLECTS(GuardScenarios::successorCollects),
+    /** A guarded transaction is about to delete the guard of another. */
+    GUARD_UNDER_A_GUARDED_LOCK(GuardScenarios::guardUnderAGuardedLock),
+    /** A lease ends while its transaction waits for a key. */
+    LEASE_ENDS_BEFORE_THE_LOCKS(GuardScenarios::leaseEndsBeforeTheLocks),
+    /** Two transactions write each other's guard. */
+    CROSSED_GUARDS(GuardScenarios::crossedGuards),
+    /** The review of a guarded transaction reads a locked key. */
+    REVIEW_READS_ITS_KEY(GuardScenarios::reviewReadsItsKey),
+    /** A client polls a key of a slow guarded transaction. */
+    SLOW_REVIEW_BESIDE_A_READER(GuardScenarios::slowReviewBesideAReader),
+    /** A guarded transaction is retried after its lease has ended. */
+    RETRY_AFTER_THE_LEASE(GuardScenarios::retryAfterTheLease),
+    /** A second copy of a refused transaction arrives when its condition holds. */
+    COPY_AFTER_A_REFUSAL(GuardScenarios::copyAfterARefusal),
+    /** Two keys expire between the rounds that lock them. */
+    EXPIRY_BETWEEN_TWO_LOCKS(GuardScenarios::expiryBetweenTwoLocks),
+    /** A transaction loses one lock before it gets another, and then only reads. */
+    ABORTED_BEFORE_ITS_LAST_LOCK(GuardScenarios::abortedBeforeItsLastLock),
     /** One member has removed a lock. */
     UNLOCKED_AT_ONE_MEMBER(
             rare("a record may be removed while a quorum has its lock", EarlyCases::unlockedAtOneMember)),

@@ -32,6 +32,7 @@ import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.clients.RecordingSubscriber;
@@ -55,6 +56,7 @@ public final class TransactionScenarios {
 
     private final ScriptedScenario script;
     private final Key key;
+    private List<Transaction.Comparison> conditions = List.of();
 
     private TransactionScenarios(ScriptedScenario script) {
         this.script = script;
@@ -109,6 +111,33 @@ public final class TransactionScenarios {
         });
     }
 
+    /** A transaction reads both keys. */
+    public static Ending collectUnderALock(long seed) {
+        return run(seed, tale -> {
+            tale.script.put(0, "old");
+            tale.commitAndCrash();
+            if (tale.script.reply(tale.node(1).transact(Steps.gets(tale.key, SECOND), Review.NONE,
+                    Call.within(Scenario.TIMEOUT))) instanceof Committed read && Steps.values(read).contains("old")) {
+                tale.script.contradict("a transaction reads the value before a committed transaction");
+            }
+        });
+    }
+
+    /** The transaction has a guard, and all nodes are down until the TTL of its open record has passed. */
+    public static Ending outageAfterAGuardedCommit(long seed) {
+        return run(seed, tale -> {
+            tale.script.put(0, "old");
+            tale.conditions = List.of(Steps.acquire(tale.script, Key.of("lock"), 1));
+            tale.commitAndCrash();
+            tale.script.crash(1, 2);
+            tale.script.pass(Duration.ofSeconds(5));
+            tale.script.bootAll();
+            tale.script.untilReady();
+            tale.script.pass(Duration.ofSeconds(2));
+            tale.script.mayOnlyRead(1, "new");
+        });
+    }
+
     /** A client lists the key. */
     public static Ending listingUnderALock(long seed) {
         return run(seed, tale -> {
@@ -149,7 +178,7 @@ public final class TransactionScenarios {
         });
     }
 
-    /** A subscriber watches an absent key that a transaction only reads. */
+    /** A subscriber watches an absent key that a transaction locks, but only reads. */
     public static Ending lockOfAnAbsentKey(long seed) {
         return run(seed, tale -> {
             tale.script.put(0, "old");
@@ -160,7 +189,9 @@ public final class TransactionScenarios {
                     WatchHandle.NOW, subscriber);
             tale.script.within(Duration.ofSeconds(5), new Fact("the subscriber is live", _ -> subscriber.isLive()));
             CompletableFuture<Runnable> approval = new CompletableFuture<>();
-            var _ = tale.node(0).transact(new Transaction(List.of(), List.of(new Step.Get(tale.key)), List.of(), null),
+            var _ = tale.node(0).transact(
+                    new Transaction(List.of(), List.of(new Step.Get(tale.key), Steps.put(SECOND, "new")), List.of(),
+                            null),
                     (draft, done) -> approval.complete(() -> Review.NONE.check(draft, done)),
                     Call.within(Scenario.TIMEOUT));
             Runnable approve = tale.script.reply(approval);
@@ -192,7 +223,7 @@ public final class TransactionScenarios {
         List<Step> puts = Stream.of(key, SECOND)
                 .<Step>map(each -> new Step.Put(each, Scenario.body("new"), null, false))
                 .toList();
-        return node(0).transact(new Transaction(List.of(), puts, List.of(), null), Review.NONE, Call.within(timeout));
+        return node(0).transact(new Transaction(conditions, puts, List.of(), null), Review.NONE, Call.within(timeout));
     }
 
     /** Runs the transaction until a member other than its gateway has the committed record, and returns that member. */

@@ -10,6 +10,9 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 /** What an operation does when it meets the lock of a transaction (protocol.md X4). Event loop only. */
 public interface LockHandler {
 
+    /** The priority of an operation that waits for every transaction before it aborts it. */
+    long LOWEST_PRIORITY = -1L;
+
     /** How the encounter ended. */
     sealed interface Ending {
 
@@ -23,8 +26,11 @@ public interface LockHandler {
         record Failed(NotApplied.Reason reason) implements Ending {}
     }
 
-    /** Removes the lock if its transaction has been decided, and does not wait otherwise. */
-    void inspect(Key key, TransactionLock lock, Deadline deadline, Consumer<Ending> done);
+    /**
+     * Removes the lock if its transaction has been decided, and does not wait otherwise. If the transaction has a
+     * guard, this acts like {@link #remove}, because such a transaction is ordered before its commit (protocol.md X11).
+     */
+    void inspect(Key key, TransactionLock lock, long priority, Deadline deadline, Consumer<Ending> done);
 
     /**
      * Removes the lock. If its transaction is undecided, this waits briefly, and then aborts the transaction.

@@ -27,7 +27,6 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Explanation;
@@ -44,7 +43,6 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.coordinator.listing.ListRun;
 import io.kadmos.dht.register.coordinator.read.AnyCopyRead;
-import io.kadmos.dht.register.coordinator.read.ReadRun;
 import io.kadmos.dht.register.coordinator.round.AsyncSemaphore;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
@@ -77,22 +75,13 @@ import io.kadmos.dht.slot.SlotLocator;
  */
 public final class RegisterClient {
 
-    /**
-     * Maximum number of reads waiting for first-round responses. A slow read releases its permit. Queueing here is
-     * cheaper than queueing at the replicas, where every request would be retransmitted.
-     */
-    private static final int MAX_ASKING = 32;
-    /** Includes slow reads. Leaves half of the limit on open requests to one node for other work. */
-    private static final int MAX_READS = 128;
-
     /** A node with the same heap sends one peer a quarter of its values in flight, and at most this many. */
     private static final int MAX_CHUNK_READS = 16;
     /** Far fewer than the values that a sweep expires at once, so that the sweep catches up. */
     private static final int MAX_THROTTLED_WRITES = 16;
 
     private final GatewayContext gateway;
-    private final AsyncSemaphore reads = new AsyncSemaphore(MAX_READS);
-    private final AsyncSemaphore asking = new AsyncSemaphore(MAX_ASKING);
+    private final QuorumReads reads = new QuorumReads(this::run, this::locks);
     private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
     private final int chunkReadsPerMember;
     private final KeyQueues queues;
@@ -145,14 +134,26 @@ public final class RegisterClient {
 
     /** Reads a key as a quorum holds it. */
     public void read(Key key, Call call, Consumer<ReadOutcome> done) {
-        readThrough(gateway, key, Deadline.of(call, gateway.loop()), done);
+        observe(key, LockHandler.LOWEST_PRIORITY, Deadline.of(call, gateway.loop()),
+                seen -> done.accept(seen.outcome()));
+    }
+
+    /** Like {@link #read}, for a transaction. It aborts a younger transaction that it cannot pass (protocol.md X4). */
+    public void observe(Key key, long priority, Deadline deadline, Consumer<Observation> done) {
+        reads.read(new QuorumReads.Request(gateway, key, priority, deadline, done));
+    }
+
+    /** Reads a key that the caller's own transaction has locked. For any other caller, the value may be stale. */
+    public void readLocked(Key key, Call call, Consumer<ReadOutcome> done) {
+        reads.readUnderLock(new QuorumReads.Request(gateway, key, LockHandler.LOWEST_PRIORITY,
+                Deadline.of(call, gateway.loop()), seen -> done.accept(seen.outcome())));
     }
 
     /** Reads a key from a quorum and reports the rounds. */
     public void explain(Key key, Call call, Consumer<Explanation> done) {
         RoundLog log = new RoundLog(gateway.rounds(), gateway.loop());
-        readThrough(gateway.tracedBy(log), key, Deadline.of(call, gateway.loop()),
-                outcome -> done.accept(log.explain(outcome)));
+        reads.read(new QuorumReads.Request(gateway.tracedBy(log), key, LockHandler.LOWEST_PRIORITY,
+                Deadline.of(call, gateway.loop()), seen -> done.accept(log.explain(seen.outcome()))));
     }
 
     /** Reads a key from the fastest member that responds. The value may be stale. */
@@ -286,51 +287,8 @@ public final class RegisterClient {
         return gateway;
     }
 
-    private void readThrough(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
-        Consumer<ReadRun.Ending> watch = ending -> {
-            switch (ending) {
-                case ReadRun.Ending.Agreed(var held) -> readPastLock(through, key, held, deadline, done);
-                case ReadRun.Ending.Failed(var reason) -> done.accept(new NotApplied(reason));
-                case ReadRun.Ending.NeedsIdentityRound() -> run(through, key, new IdentityRound(), deadline, round -> {
-                    if (round instanceof Ending.Succeeded(Result.Kept(var held), _, _, _)) {
-                        readPastLock(through, key, held, deadline, done);
-                    } else {
-                        done.accept(readOutcome(round));
-                    }
-                });
-            }
-        };
-        Permit place = new Permit(reads);
-        Permit turn = new Permit(asking);
-        Consumer<ReadRun.Ending> end = ending -> {
-            turn.release();
-            place.end(watch, ending);
-        };
-        Runnable start = () -> new ReadRun(through, key, deadline, turn::release, end).start();
-        Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
-        place.hold(deadline, () -> turn.hold(deadline, start, refuse), refuse);
-    }
-
-    /** Returns a chosen record, unless a transaction that may have committed holds it (protocol.md X4). */
-    private void readPastLock(GatewayContext through, Key key, ReplicaValue held, Deadline deadline,
-            Consumer<ReadOutcome> done) {
-        TransactionLock lock = held.lock();
-        if (lock == null) {
-            done.accept(held.read());
-            return;
-        }
-        Consumer<LockHandler.Ending> next = ending -> {
-            switch (ending) {
-                case LockHandler.Ending.Undecided() -> done.accept(held.read());
-                case LockHandler.Ending.Removed() -> readThrough(through, key, deadline, done);
-                case LockHandler.Ending.Failed(var reason) -> done.accept(new NotApplied(reason));
-            }
-        };
-        if (held.unlocked().isExpiredAt(gateway.trustedTime())) {
-            Objects.requireNonNull(locks).remove(key, lock, gateway.clock().latest(), deadline, next);
-        } else {
-            Objects.requireNonNull(locks).inspect(key, lock, deadline, next);
-        }
+    private LockHandler locks() {
+        return Objects.requireNonNull(locks);
     }
 
     /**
@@ -345,7 +303,7 @@ public final class RegisterClient {
                 done.accept(ending);
                 return;
             }
-            Objects.requireNonNull(locks).remove(key, lock, priority, deadline, removal -> {
+            locks().remove(key, lock, priority, deadline, removal -> {
                 if (removal instanceof LockHandler.Ending.Failed(var reason)) {
                     done.accept(Ending.failed(operation, reason));
                 } else {

@@ -9,7 +9,6 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.event.NodeEvent.AbortCause;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.quorum.Parallel;
-import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.TransactionKeys;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.Deadline;
@@ -62,8 +61,7 @@ public final class AbandonedTransactions {
     private boolean isDue(Unfinished row) {
         PreferredMembers peers = registers.gateway().members();
         return replica.table().configuration(replica.table().slotOf(row.key()))
-                .filter(slot -> slot.members().contains(replica.self())
-                        && Votes.cast(slot, peers::isLikelyToRespond).isWon())
+                .filter(slot -> slot.members().contains(replica.self()) && peers.hasLikelyMajority(slot))
                 .map(slot -> slot.members().stream().takeWhile(member -> !member.equals(replica.self()))
                         .filter(peers::isLikelyToRespond).count())
                 .filter(before -> loop.uptime().minus(seenAt.getOrDefault(row, loop.uptime()))

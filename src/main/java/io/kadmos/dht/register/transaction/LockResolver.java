@@ -52,8 +52,14 @@ public final class LockResolver implements LockHandler {
     }
 
     @Override
-    public void inspect(Key key, TransactionLock lock, Deadline deadline, Consumer<Ending> done) {
-        records.read(lock.transaction(), deadline, state -> resolve(key, lock, state, deadline, done));
+    public void inspect(Key key, TransactionLock lock, long priority, Deadline deadline, Consumer<Ending> done) {
+        records.read(lock.transaction(), deadline, state -> {
+            if (state instanceof State.Open open && open.isGuarded()) {
+                remove(key, lock, priority, deadline, done);
+            } else {
+                resolve(key, lock, state, deadline, done);
+            }
+        });
     }
 
     @Override
@@ -87,7 +93,7 @@ public final class LockResolver implements LockHandler {
     /** Aborts a transaction unless it has committed, and returns a state that is not open. */
     void decide(Version transaction, @Nullable AbortCause cause, Deadline deadline, Consumer<State> done) {
         records.read(transaction, deadline, state -> {
-            if (!(state instanceof State.Open(var version))) {
+            if (!(state instanceof State.Open(var version, _))) {
                 done.accept(state);
                 return;
             }

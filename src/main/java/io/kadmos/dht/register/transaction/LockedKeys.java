@@ -19,6 +19,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.TransactionKeys;
+import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.CommittedWrite;
@@ -36,13 +37,13 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 import io.kadmos.dht.register.transaction.TransactionOutcome.TooLarge;
 
 /**
- * The state of the keys that one attempt of a transaction has locked, and what the transaction makes of it. It keeps
- * only the values that a get can return within the limits. Pure.
+ * The state of the keys that one attempt of a transaction has locked or read, and what the transaction makes of it. It
+ * keeps only the values that a get can return within the limits. Pure.
  */
 final class LockedKeys {
 
     /** Retries must be recognized for ten minutes. The rest is a margin for the clocks. */
-    private static final Duration RESULT_TTL = Duration.ofMinutes(11);
+    static final Duration RESULT_TTL = Duration.ofMinutes(11);
 
     private final Transaction transaction;
     private final Map<Key, RecordHeader> headers = new HashMap<>();
@@ -84,12 +85,17 @@ final class LockedKeys {
     }
 
     /** Records a key that is now locked. */
-    void add(Key key, ReplicaValue locked, boolean isFull) {
+    void addLocked(Key key, ReplicaValue locked, boolean isFull) {
         headers.put(key, Objects.requireNonNull(locked.header()));
         if (isFull) {
             onFullDisks.add(key);
         }
-        locked.read().value().ifPresent(value -> {
+        add(key, locked.read());
+    }
+
+    /** Records the value of a key. Only a locked key can be written. */
+    void add(Key key, Read read) {
+        read.value().ifPresent(value -> {
             Found found = Found.of(key, value);
             values.put(key, found);
             boolean isForThen = keep(found, transaction.then(), 0);
@@ -122,12 +128,21 @@ final class LockedKeys {
         List<FailedComparison> failed = new ArrayList<>();
         for (int i = 0; i < transaction.comparisons().size(); i++) {
             Comparison comparison = transaction.comparisons().get(i);
-            Optional<Version> current = Optional.ofNullable(values.get(comparison.key())).map(Found::version);
-            if (!comparison.conditions().hold(current)) {
-                failed.add(new FailedComparison(i, comparison.key(), current));
+            Optional<Found> current = Optional.ofNullable(values.get(comparison.key()));
+            if (!comparison.holds(current)) {
+                failed.add(new FailedComparison(i, comparison.key(), current.map(Found::version)));
             }
         }
         return failed;
+    }
+
+    /**
+     * Whether a value has expired since it was locked, while another key is absent. The other key may have had the same
+     * expiry and a later round, and no moment had only one of the two values.
+     */
+    boolean hasMixedExpiry(TrustedTime now) {
+        return !values.keySet().containsAll(transaction.keys()) && values.values().stream()
+                .anyMatch(found -> found.expiresAt() != null && now.hasCome(found.expiresAt().toEpochMilli()));
     }
 
     /** The list that the comparisons select. */
@@ -146,7 +161,8 @@ final class LockedKeys {
             return new Impossible(new Aborted(NotApplied.Reason.CLOCK_SKEW));
         }
         SequencedMap<Key, Optional<CommittedWrite>> keys = new LinkedHashMap<>();
-        intents(transaction).keySet().forEach(key -> keys.put(key, Optional.empty()));
+        intents(transaction).keySet().stream().filter(headers::containsKey)
+                .forEach(key -> keys.put(key, Optional.empty()));
         List<FailedComparison> failed = failedComparisons();
         List<Result> results = new ArrayList<>();
         int bytes = transaction.bytes();
@@ -180,22 +196,21 @@ final class LockedKeys {
     private Result run(Step step, @Nullable CommittedWrite earlier, Version version, Optional<Instant> now,
             Map<Key, Optional<CommittedWrite>> writes) {
         Key key = step.key();
-        RecordHeader header = Objects.requireNonNull(headers.get(key));
         return switch (step) {
             case Step.Get _ -> new Result.Got(key, earlier == null
                     ? Optional.ofNullable(values.get(key)).map(found -> new Read.Value(found.version(),
                             Objects.requireNonNull(bodies.get(key)), found.expiresAt()))
                     : Optional.ofNullable(earlier.body())
-                            .map(body -> new Read.Value(version, body, earlier.effectOn(header).expiresAt())));
+                            .map(body -> new Read.Value(version, body, earlier.effectOn(header(key)).expiresAt())));
             case Step.Put put -> {
-                CommittedWrite write = new CommittedWrite(version, put.body(), expiry(put, header, now));
+                CommittedWrite write = new CommittedWrite(version, put.body(), expiry(put, header(key), now));
                 writes.put(key, Optional.of(write));
-                yield new Result.Stored(key, write.effectOn(header));
+                yield new Result.Stored(key, write.effectOn(header(key)));
             }
             case Step.Delete _ -> {
                 CommittedWrite write = new CommittedWrite(version, null, RecordHeader.NEVER);
                 writes.put(key, Optional.of(write));
-                yield new Result.Deleted(key, write.effectOn(header));
+                yield new Result.Deleted(key, write.effectOn(header(key)));
             }
             case Step.Keep(_, var body) -> {
                 bodies.put(key, body);
@@ -204,6 +219,10 @@ final class LockedKeys {
                         new Applied(found.version(), false, found.expiresAt(), OptionalLong.empty(), null));
             }
         };
+    }
+
+    private RecordHeader header(Key locked) {
+        return Objects.requireNonNull(headers.get(locked));
     }
 
     private long expiry(Step.Put put, RecordHeader before, Optional<Instant> now) {

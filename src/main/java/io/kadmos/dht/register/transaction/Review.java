@@ -9,9 +9,9 @@ import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Refused;
 
 /**
- * Lets the caller of a transaction check and adjust the list that is about to be committed, while all keys are locked.
- * It is called on the event loop, once for each attempt that gets so far, and may respond later. Another operation
- * may abort a transaction whose review takes a second.
+ * Lets the caller of a transaction check and adjust the list that is about to be committed, while the keys that it
+ * writes are locked. It is called on the event loop, once for each attempt that gets so far, and may respond later.
+ * Another operation may abort a transaction whose review takes a second.
  */
 @FunctionalInterface
 public interface Review {

@@ -3,14 +3,17 @@ package io.kadmos.dht.register.transaction;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.RangePage.Found;
 
 /**
  * Comparisons, and two lists of steps of which one runs atomically with them (protocol.md §13). Immutable.
@@ -33,8 +36,23 @@ public record Transaction(List<Comparison> comparisons, List<Step> then, List<St
         otherwise = List.copyOf(otherwise);
     }
 
-    /** A condition on the version of a key. */
-    public record Comparison(Key key, Conditions conditions) {}
+    /**
+     * A condition on the version of a key, on its lease, or on both.
+     *
+     * @param lease the key must be a lock with this lease; null to accept any value
+     */
+    public record Comparison(Key key, Conditions conditions, @Nullable String lease) {
+
+        public Comparison(Key key, Conditions conditions) {
+            this(key, conditions, null);
+        }
+
+        /** Whether the condition holds for the key's value, which is empty if it has none. */
+        boolean holds(Optional<Found> value) {
+            return conditions.hold(value.map(Found::version)) && (lease == null
+                    || value.filter(found -> Marks.parse(found.contentType()).holdsLease(lease)).isPresent());
+        }
+    }
 
     /** An operation on one key. It sees the effects of the earlier steps. A list may write each key only once. */
     public sealed interface Step {
@@ -65,6 +83,22 @@ public record Transaction(List<Comparison> comparisons, List<Step> then, List<St
         comparisons.forEach(comparison -> keys.add(comparison.key()));
         steps().forEach(step -> keys.add(step.key()));
         return keys;
+    }
+
+    /** Whether either list has a put or a delete. */
+    public boolean mayWrite() {
+        return writes(then) || writes(otherwise);
+    }
+
+    static boolean writes(List<Step> steps) {
+        return !steps.stream().allMatch(Step.Get.class::isInstance);
+    }
+
+    /** The key that needs no lock: the first one with a lease condition that neither list writes (protocol.md X11). */
+    Optional<Key> guard() {
+        return comparisons.stream().filter(comparison -> comparison.lease() != null).map(Comparison::key)
+                .filter(key -> steps().noneMatch(step -> step.key().equals(key) && !(step instanceof Step.Get)))
+                .findFirst();
     }
 
     /** The steps of both lists. */

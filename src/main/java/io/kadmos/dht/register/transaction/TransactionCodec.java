@@ -29,7 +29,8 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
  *
  * <pre>
  * key      n u16, n bytes
- * record   0x00 while it is open; or 0x01, n u16, n × (key, kind u8: 0 unchanged, 1 delete, 2 put,
+ * record   0x00 while it is open, or 0x02 if it has a guard; then
+ *          0x01, n u16, n × (key, kind u8: 0 unchanged, 1 delete, 2 put,
  *          version unless unchanged, and for a put: expiry u64, body)
  * result   0x01, n u16, n × (index u16, key, 0x00 | 0x01 version), m u16, m × (key, kind u8, rest)
  * rest     kind 0, an absent key: nothing; 1, a value: version, expiry u64, body;
@@ -38,12 +39,27 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
  */
 final class TransactionCodec {
 
-    static final Body OPEN = body(ByteBuffer.allocate(1).put((byte) 0));
+    private static final Body OPEN = body(ByteBuffer.allocate(1).put((byte) 0));
+    /** Version 0.5.0 rejects this byte. It would read past the locks of 0x00, and remove those of 0x01. */
+    private static final Body OPEN_WITH_GUARD = body(ByteBuffer.allocate(1).put((byte) 2));
     private static final byte FORMAT = 1;
     /** More than any entry takes beside its key and its value. */
     private static final int ENTRY_BYTES = 256;
 
     private TransactionCodec() {}
+
+    /** The record of an undecided transaction. */
+    static Body ofOpen(boolean isGuarded) {
+        return isGuarded ? OPEN_WITH_GUARD : OPEN;
+    }
+
+    static boolean isOpen(Body record) {
+        return record.equals(OPEN) || isGuarded(record);
+    }
+
+    static boolean isGuarded(Body record) {
+        return record.equals(OPEN_WITH_GUARD);
+    }
 
     /** The record of a committed transaction: all its keys, each with its write or without one. */
     static Body ofRecord(SequencedMap<Key, Optional<CommittedWrite>> keys) {

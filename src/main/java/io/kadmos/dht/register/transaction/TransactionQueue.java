@@ -34,13 +34,12 @@ public final class TransactionQueue {
     }
 
     /**
-     * Queues a transaction, and returns the action with which it leaves, which may be repeated. Neither callback runs
-     * before this method returns.
+     * Queues a transaction. Neither callback runs before this method returns.
      *
      * @param start runs when all earlier transactions on these keys have left
      * @param tooLate runs instead if too little time is left
      */
-    Runnable enter(Collection<Key> keys, Deadline deadline, Runnable start, Runnable tooLate) {
+    Turn enter(Collection<Key> keys, Deadline deadline, Runnable start, Runnable tooLate) {
         Turn turn = new Turn(List.copyOf(keys), start);
         keys.forEach(key -> queues.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(turn));
         turn.startIfFirst();
@@ -50,11 +49,11 @@ public final class TransactionQueue {
                 tooLate.run();
             });
         }
-        return turn::leave;
+        return turn;
     }
 
     /** The place of one transaction in the queues of its keys. */
-    private final class Turn {
+    final class Turn {
 
         private final List<Key> keys;
         private final Runnable start;
@@ -67,7 +66,11 @@ public final class TransactionQueue {
             this.start = start;
         }
 
-        void startIfFirst() {
+        boolean isWaiting() {
+            return !hasStarted;
+        }
+
+        private void startIfFirst() {
             if (!hasStarted
                     && keys.stream().allMatch(key -> Objects.requireNonNull(queues.get(key)).getFirst().equals(this))) {
                 hasStarted = true;
@@ -77,6 +80,7 @@ public final class TransactionQueue {
             }
         }
 
+        /** May be repeated. */
         void leave() {
             limit.cancel();
             Set<Turn> next = new LinkedHashSet<>();

@@ -1,17 +1,24 @@
 package io.kadmos.dht.register.transaction;
 
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TransactionKeys;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.CommittedWrite;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
@@ -20,6 +27,7 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
 
 /**
  * Reads and writes transaction records, the ordinary registers that decide transactions (protocol.md X2). A record is
@@ -28,11 +36,20 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
  */
 record TransactionRecords(RegisterClient registers) {
 
+    /** Older versions can neither abort nor pass a guarded attempt, so its record expires if it is left behind. */
+    private static final Duration GUARDED_TTL = Duration.ofSeconds(3);
+    /** One draw takes less than a microsecond. */
+    private static final int MAX_DRAWS = 128;
+
     /** What a quorum holds for a transaction. */
     sealed interface State {
 
-        /** The transaction is undecided. */
-        record Open(Version version) implements State {}
+        /**
+         * The transaction is undecided.
+         *
+         * @param isGuarded whether it reads a guard instead of locking it, so that no read may pass its locks
+         */
+        record Open(Version version, boolean isGuarded) implements State {}
 
         /** The transaction has committed, with these keys. */
         record Committed(SequencedMap<Key, Optional<CommittedWrite>> keys) implements State {}
@@ -44,11 +61,11 @@ record TransactionRecords(RegisterClient registers) {
         record Unreadable(NotApplied.Reason reason) implements State {}
     }
 
-    private record Store(Body body) implements Mutation.Function {
+    private record Store(Body body, Expiry expiry) implements Mutation.Function {
 
         @Override
         public Mutation.Next apply(@Nullable Body present) {
-            return new Mutation.Next.Value(body);
+            return new Mutation.Next.Value(body, expiry);
         }
 
         @Override
@@ -57,25 +74,60 @@ record TransactionRecords(RegisterClient registers) {
         }
     }
 
-    void create(Version transaction, Deadline deadline, Consumer<WriteOutcome> done) {
-        write(transaction, Conditions.NONE.andUnchanged(Optional.empty()),
-                new Effect.Update(new Store(TransactionCodec.OPEN), null), deadline, done);
+    /**
+     * A new attempt ID, whose record is available whenever the keys are: its slot has the same members as the slot of
+     * one of the keys. A large cluster has few such slots, and then any slot with a responsive majority will do.
+     */
+    Version newId(Collection<Key> keys) {
+        GatewayContext gateway = registers.gateway();
+        Set<Set<Member>> ofKeys = keys.stream().flatMap(key -> gateway.configurationOf(key).stream())
+                .map(slot -> Set.copyOf(slot.members())).collect(Collectors.toSet());
+        Version responsive = null;
+        for (int draw = 0; draw < MAX_DRAWS; draw++) {
+            Version id = gateway.version();
+            Configuration slot = gateway.configurationOf(TransactionKeys.ofRecord(id)).orElse(null);
+            if (slot == null || ofKeys.contains(Set.copyOf(slot.members()))) {
+                return id;
+            }
+            if (responsive == null && gateway.members().hasLikelyMajority(slot)) {
+                responsive = id;
+            }
+        }
+        return responsive == null ? gateway.version() : responsive;
+    }
+
+    void create(Version transaction, boolean isGuarded, Deadline deadline, Consumer<WriteOutcome> done) {
+        write(TransactionKeys.ofRecord(transaction), Conditions.NONE.andUnchanged(Optional.empty()),
+                store(TransactionCodec.ofOpen(isGuarded), isGuarded ? GUARDED_TTL : null), deadline, done);
+    }
+
+    /** Replaces the expiry as well. A committed record must have none, because it outlives its locks (X3). */
+    static Effect store(Body body, @Nullable Duration timeToLive) {
+        return new Effect.Update(new Store(body, Expiry.after(timeToLive)), timeToLive);
+    }
+
+    /** Stores the result of a transaction that writes nothing else, unless a result exists (protocol.md X7). */
+    void storeResult(OpId retry, TransactionOutcome.Committed result, Deadline deadline, Consumer<WriteOutcome> done) {
+        write(TransactionKeys.ofResult(retry), Conditions.NONE.andUnchanged(Optional.empty()),
+                store(TransactionCodec.ofResult(result), LockedKeys.RESULT_TTL), deadline, done);
     }
 
     void commit(Version transaction, Version open, SequencedMap<Key, Optional<CommittedWrite>> keys, Deadline deadline,
             Consumer<WriteOutcome> done) {
-        write(transaction, Conditions.NONE.andUnchanged(Optional.of(open)),
-                new Effect.Update(new Store(TransactionCodec.ofRecord(keys)), null), deadline, done);
+        write(TransactionKeys.ofRecord(transaction), Conditions.NONE.andUnchanged(Optional.of(open)),
+                store(TransactionCodec.ofRecord(keys), null), deadline, done);
     }
 
     /** Removes a record if it is still open. */
     void abort(Version transaction, Version open, Deadline deadline, Consumer<WriteOutcome> done) {
-        write(transaction, Conditions.NONE.andUnchanged(Optional.of(open)), new Effect.Delete(), deadline, done);
+        write(TransactionKeys.ofRecord(transaction), Conditions.NONE.andUnchanged(Optional.of(open)),
+                new Effect.Delete(), deadline, done);
     }
 
     /** Removes the record of a committed transaction, none of whose locks may remain. */
     void remove(Version transaction, Deadline deadline) {
-        write(transaction, new Conditions(new Conditions.Tags.Any(), null), new Effect.Delete(), deadline,
+        write(TransactionKeys.ofRecord(transaction), new Conditions(new Conditions.Tags.Any(), null),
+                new Effect.Delete(), deadline,
                 _ -> {}); // after a failure, the replicas of the record try again
     }
 
@@ -87,16 +139,15 @@ record TransactionRecords(RegisterClient registers) {
         return switch (outcome) {
             case NotApplied(var reason) -> new State.Unreadable(reason);
             case Read(var value) when value.isEmpty() -> new State.Absent();
-            case Read(var value) when value.get().body().equals(TransactionCodec.OPEN) ->
-                new State.Open(value.get().version());
+            case Read(var value) when TransactionCodec.isOpen(value.get().body()) ->
+                new State.Open(value.get().version(), TransactionCodec.isGuarded(value.get().body()));
             case Read(var value) -> new State.Committed(TransactionCodec.readRecord(value.get().body()));
         };
     }
 
-    private void write(Version transaction, Conditions conditions, Effect effect, Deadline deadline,
-            Consumer<WriteOutcome> done) {
-        registers.write(TransactionKeys.ofRecord(transaction),
-                new Mutation(OpId.once(registers.gateway().random().nextLong()), conditions, effect), deadline.call(),
+    private void write(Key key, Conditions conditions, Effect effect, Deadline deadline, Consumer<WriteOutcome> done) {
+        registers.write(key, new Mutation(OpId.once(registers.gateway().random().nextLong()), conditions, effect),
+                deadline.call(),
                 done);
     }
 }

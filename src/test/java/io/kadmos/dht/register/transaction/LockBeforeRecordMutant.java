@@ -18,14 +18,14 @@ final class LockBeforeRecordMutant {
 
     private LockBeforeRecordMutant() {}
 
-    static void create(TransactionRecords records, Version transaction, Deadline deadline,
+    static void create(TransactionRecords records, Version transaction, boolean isGuarded, Deadline deadline,
             Consumer<WriteOutcome> done) {
         done.accept(new Written(new Applied(transaction, true, null, OptionalLong.empty(), null), 3, 3));
     }
 
     static void commit(TransactionRecords records, Version transaction, Version open,
             SequencedMap<Key, Optional<CommittedWrite>> keys, Deadline deadline, Consumer<WriteOutcome> done) {
-        records.create(transaction, deadline, created -> {
+        records.create(transaction, false, deadline, created -> {
             if (created instanceof Written written) {
                 records.commit(transaction, written.applied().version(), keys, deadline, done);
             } else {

@@ -13,6 +13,11 @@ public interface ClusterSpace {
         return false;
     }
 
+    /** Whether the disk of any node, including this one, is full. */
+    default boolean isAnyFull() {
+        return false;
+    }
+
     /** Whether some node needs the space of its garbage now. */
     default boolean isShort() {
         return false;

@@ -1,11 +1,13 @@
 package io.kadmos.dht.register.coordinator.round;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
@@ -38,6 +40,11 @@ public record GatewayContext(SlotTable table, MemberLookup kademlia, PreferredMe
     /** The time by which every operation, and whatever else this node does, decides what has expired. */
     public TrustedTime trustedTime() {
         return time.get();
+    }
+
+    /** The newest known configuration of a key's slot. */
+    public Optional<Configuration> configurationOf(Key key) {
+        return table.configuration(table.slotOf(key));
     }
 
     /** The version for a write that this node receives now. */

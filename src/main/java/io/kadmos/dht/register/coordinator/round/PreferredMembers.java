@@ -12,6 +12,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
@@ -117,6 +118,11 @@ public final class PreferredMembers {
     /** Whether a member is likely to respond. */
     public boolean isLikelyToRespond(Member member) {
         return rank(member.node()) < SUSPECTED;
+    }
+
+    /** Whether a majority of the members is likely to respond. */
+    public boolean hasLikelyMajority(Configuration configuration) {
+        return Votes.cast(configuration, this::isLikelyToRespond).isWon();
     }
 
     /** Sends a request to a member. The result is never delivered before this method returns. */

@@ -26,6 +26,7 @@ public final class LockRound implements Operation {
     private final Intent intent;
     private final boolean needsTimedChain;
     private KnownIdempotencyRecords idempotencyRecords = KnownIdempotencyRecords.NONE;
+    private boolean wasBlocked;
 
     /** The most that the transaction may do to the key. */
     public enum Intent {
@@ -42,6 +43,11 @@ public final class LockRound implements Operation {
         this.priority = priority;
         this.intent = intent;
         this.needsTimedChain = needsTimedChain;
+    }
+
+    /** Whether a round has met the lock of another transaction. */
+    public boolean wasBlocked() {
+        return wasBlocked;
     }
 
     @Override
@@ -64,6 +70,7 @@ public final class LockRound implements Operation {
         ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
         TransactionLock lock = current.lock();
         if (lock != null) {
+            wasBlocked |= !lock.transaction().equals(transaction);
             return lock.transaction().equals(transaction)
                     ? Decision.reaccept(current, ballot, new Result.Locked(current, promises.full()))
                     : new Decision.Resolution(new Result.Blocked(lock));

@@ -1,0 +1,136 @@
+package io.kadmos.dht.register.coordinator;
+
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.TransactionLock;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.coordinator.read.ReadRun;
+import io.kadmos.dht.register.coordinator.round.AsyncSemaphore;
+import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.register.coordinator.round.GatewayContext;
+import io.kadmos.dht.register.coordinator.round.Permit;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+import io.kadmos.dht.register.coordinator.write.IdentityRound;
+import io.kadmos.dht.register.coordinator.write.Operation;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
+import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
+
+/**
+ * Runs the linearizable reads of a gateway, a limited number at a time. A read first finds the key's chosen record
+ * (protocol.md R8), and then handles the lock of a transaction on it (protocol.md X4). Event loop only.
+ */
+final class QuorumReads {
+
+    /**
+     * Maximum number of reads waiting for first-round responses. A slow read releases its permit. Queueing here is
+     * cheaper than queueing at the replicas, where every request would be retransmitted.
+     */
+    private static final int MAX_ASKING = 32;
+    /** Includes slow reads. Leaves half of the limit on open requests to one node for other work. */
+    private static final int MAX_READS = 128;
+
+    private final AsyncSemaphore reads = new AsyncSemaphore(MAX_READS);
+    private final AsyncSemaphore asking = new AsyncSemaphore(MAX_ASKING);
+    private final Rounds rounds;
+    private final Supplier<LockHandler> locks;
+
+    QuorumReads(Rounds rounds, Supplier<LockHandler> locks) {
+        this.rounds = rounds;
+        this.locks = locks;
+    }
+
+    /** Runs an operation in the queue of its key. */
+    @FunctionalInterface
+    interface Rounds {
+        void run(GatewayContext through, Key key, Operation operation, Deadline deadline, Consumer<Ending> done);
+    }
+
+    /**
+     * One read.
+     *
+     * @param priority decides whether the read waits for a transaction that it cannot pass, or aborts it at once
+     */
+    record Request(GatewayContext through, Key key, long priority, Deadline deadline, Consumer<Observation> done) {
+
+        void found(ReplicaValue held) {
+            done.accept(new Observation.Seen(held.unlocked()));
+        }
+
+        void fail(Reason reason) {
+            done.accept(new Observation.Failed(reason));
+        }
+    }
+
+    void read(Request read) {
+        findChosen(read, held -> passLock(read, held, null));
+    }
+
+    /** Returns the value under a lock, whatever has become of its transaction. */
+    void readUnderLock(Request read) {
+        findChosen(read, read::found);
+    }
+
+    private void findChosen(Request read, Consumer<ReplicaValue> chosen) {
+        Consumer<ReadRun.Ending> next = ending -> {
+            switch (ending) {
+                case ReadRun.Ending.Agreed(var held) -> chosen.accept(held);
+                case ReadRun.Ending.Failed(var reason) -> read.fail(reason);
+                case ReadRun.Ending.NeedsIdentityRound() -> acceptAgain(read, chosen);
+            }
+        };
+        Permit place = new Permit(reads);
+        Permit turn = new Permit(asking);
+        Consumer<ReadRun.Ending> end = ending -> {
+            turn.release();
+            place.end(next, ending);
+        };
+        Runnable start = () -> new ReadRun(read.through, read.key, read.deadline, turn::release, end).start();
+        Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
+        place.hold(read.deadline, () -> turn.hold(read.deadline, start, refuse), refuse);
+    }
+
+    private void acceptAgain(Request read, Consumer<ReplicaValue> chosen) {
+        rounds.run(read.through, read.key, new IdentityRound(), read.deadline, ending -> {
+            switch (ending) {
+                case Ending.Succeeded(Result.Kept(var held), _, _, _) -> chosen.accept(held);
+                case Ending.Succeeded _ -> throw new IllegalStateException("a read changed something");
+                case Ending.NothingDone(var reason) -> read.fail(reason);
+                case Ending.Uncertain() -> read.fail(Reason.NO_QUORUM);
+            }
+        });
+    }
+
+    /**
+     * Returns a chosen record, unless the transaction that holds it may already be ordered before this read. The lock
+     * of a second transaction was taken during the read, when the value under it was current. A read therefore waits
+     * for at most one transaction, unless the value has expired.
+     *
+     * @param removed the transaction whose lock the read has already seen and removed
+     */
+    private void passLock(Request read, ReplicaValue held, @Nullable Version removed) {
+        TransactionLock lock = held.lock();
+        if (lock == null) {
+            read.found(held);
+            return;
+        }
+        Consumer<LockHandler.Ending> next = ending -> {
+            switch (ending) {
+                case LockHandler.Ending.Undecided() -> read.found(held);
+                case LockHandler.Ending.Removed() ->
+                    findChosen(read, again -> passLock(read, again, lock.transaction()));
+                case LockHandler.Ending.Failed(var reason) -> read.fail(reason);
+            }
+        };
+        if (held.unlocked().isExpiredAt(read.through.trustedTime())) {
+            locks.get().remove(read.key, lock, read.priority, read.deadline, next);
+        } else if (removed != null && !removed.equals(lock.transaction())) {
+            read.found(held);
+        } else {
+            locks.get().inspect(read.key, lock, read.priority, read.deadline, next);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.kadmos.dht.record;
+
+import io.kadmos.dht.id.Key;
+
+/** Mutant: a result is stored under a key that version 0.5.0 does not read. */
+final class ResultMovedMutant {
+
+    private ResultMovedMutant() {}
+
+    static Key ofResult(OpId retry) {
+        return Key.of(TransactionKeys.ofResult(retry).text() + "-moved");
+    }
+}
