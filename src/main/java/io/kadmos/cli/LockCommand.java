@@ -26,8 +26,9 @@ import io.kadmos.format.Durations;
  * half of that time to end after SIGTERM, and SIGKILL has the second half to take effect.
  */
 @Command(description = "Run a command while holding a lock, and return the command's exit code.", footer = {
-        "%nThe command finds the fencing token in KADMOS_FENCE. If the lock cannot be renewed, the command",
-        "and all processes that it has started are stopped before the lock can expire.", "%nExample:",
+        "%nThe command finds the lease, which guards a transaction, in KADMOS_LEASE, and the fencing token",
+        "in KADMOS_FENCE. If the lock cannot be renewed, the command and all processes that it has",
+        "started are stopped before the lock can expire.", "%nExample:",
         "  kadmos lock locks/report --ttl 30s -- ./report.sh --monthly"})
 final class LockCommand implements Action {
 
@@ -135,7 +136,8 @@ final class LockCommand implements Action {
 
     private ProcessTree start(Lease lease) {
         try {
-            return ProcessTree.start(program, Map.of("KADMOS_FENCE", Long.toString(lease.fence())));
+            return ProcessTree.start(program,
+                    Map.of("KADMOS_LEASE", lease.id(), "KADMOS_FENCE", Long.toString(lease.fence())));
         } catch (IOException e) {
             throw new Failure(CANNOT_RUN, ClientFailure.describe(e));
         }

@@ -116,6 +116,11 @@ public final class Lease {
                 response -> response.status() == 304 || response.isAbsent() || response.successful().status() > 0);
     }
 
+    /** The value of the header {@code Kadmos-Lease}, with which a transaction names this acquisition. */
+    public String id() {
+        return grant.id();
+    }
+
     public long fence() {
         return grant.fence();
     }
