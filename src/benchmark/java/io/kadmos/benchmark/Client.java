@@ -48,6 +48,10 @@ final class Client implements Connection {
         String entityTag() {
             return header(head, "etag: ");
         }
+
+        String lease() {
+            return header(head, "kadmos-lease: ");
+        }
     }
 
     Client(int port) throws IOException {

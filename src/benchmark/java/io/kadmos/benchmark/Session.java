@@ -65,6 +65,9 @@ final class Session implements AutoCloseable {
             case ADD -> new Done(isSumRight(), dueNanos);
             case HOT -> new Done(isSwapped(), dueNanos);
             case TXN, TXN_KEYED, TXN_HOT -> new Done(transactions.commit((Client) connection, random), dueNanos);
+            case TXN_GET -> new Done(transactions.read((Client) connection, eightKeys(random)), dueNanos);
+            case EIGHT_GETS -> new Done(isBatchRight(eightKeys(random), Session::get), dueNanos);
+            case OWN_LEASE, ONE_LEASE -> new Done(transactions.writeGuarded(kadmos(), random), dueNanos);
             case CHURN -> new Done(isChurnRight(random), dueNanos);
             case LIST -> new Done(isPageRight(random), dueNanos);
             case FOLLOW -> follow();
@@ -104,7 +107,15 @@ final class Session implements AutoCloseable {
 
     private boolean isBatchRight(SplittableRandom random) throws IOException {
         int[] keys = random.ints(OPERATIONS_OF_A_BATCH, 0, options.keys()).toArray();
-        return work == Work.BATCH ? write(keys) : isBatchRight(keys, key -> "{\"get\":\"" + name(key) + "\"}\n");
+        return work == Work.BATCH ? write(keys) : isBatchRight(keys, Session::get);
+    }
+
+    private static String get(int key) {
+        return "{\"get\":\"" + name(key) + "\"}\n";
+    }
+
+    private int[] eightKeys(SplittableRandom random) {
+        return random.ints(0, options.keys()).distinct().limit(8).toArray();
     }
 
     private boolean isBatchRight(int[] keys, IntFunction<String> line) throws IOException {
@@ -162,7 +173,7 @@ final class Session implements AutoCloseable {
                 && (count(page, "\"key\":") == KEYS_OF_A_PAGE || count(page, "\"next\":") == 0);
     }
 
-    private static int count(Client.Answer reply, String part) {
+    static int count(Client.Answer reply, String part) {
         String text = text(reply.body());
         int count = 0;
         for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {

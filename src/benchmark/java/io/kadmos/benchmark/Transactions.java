@@ -2,6 +2,7 @@ package io.kadmos.benchmark;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -13,8 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One client's transactions. Each compares two keys with the versions that the client saw last, and writes both. If a
- * comparison fails, the transaction reads the keys instead, and the client tries again. Not thread-safe.
+ * One client's transactions. The usual one compares two keys with the versions that the client saw last, and writes
+ * both. If a comparison fails, it reads the keys instead, and the client tries again. Not thread-safe.
  */
 final class Transactions {
 
@@ -28,6 +29,9 @@ final class Transactions {
     private final LoadOptions options;
     /** The last version of each key, as a JSON string. An absent key has no entry. */
     private final Map<String, String> versions = new HashMap<>();
+
+    /** Empty until the first guarded write. */
+    private String lease = "";
 
     private enum Attempt {
         COMMITTED, OUTDATED, FAILED
@@ -53,6 +57,32 @@ final class Transactions {
                     : tryEtcd(connection, keys, value);
         } while (attempt == Attempt.OUTDATED);
         return attempt == Attempt.COMMITTED;
+    }
+
+    /** Reads stored keys in one transaction, and returns whether it has found all of them. */
+    boolean read(Client connection, int[] numbers) throws IOException {
+        List<String> keys = Arrays.stream(numbers).mapToObj(Session::name).toList();
+        boolean isKadmos = options.store().isKadmos();
+        String body = isKadmos
+                ? "{\"then\":" + array(keys, key -> "{\"get\":\"" + key + "\"}") + "}"
+                : "{\"success\":" + array(keys, key -> "{\"request_range\":{\"key\":\"" + base64(key) + "\"}}") + "}";
+        Client.Answer response = connection.ask("POST", isKadmos ? "/txn" : "/v3/kv/txn",
+                body.getBytes(StandardCharsets.US_ASCII));
+        return response.status() == OK && Session.count(response, "\"value\":") == keys.size();
+    }
+
+    /** Writes the client's own key on the condition of a lease. Clients that name the same holder get the same lease. */
+    boolean writeGuarded(Client connection, SplittableRandom random) throws IOException {
+        String lock = work == Work.ONE_LEASE ? "lock" : "lock-" + client;
+        if (lease.isEmpty()) {
+            lease = connection
+                    .ask("LOCK", "/kv/" + lock + "?lease&ttl=1d", "holder".getBytes(StandardCharsets.US_ASCII))
+                    .lease();
+        }
+        String body = "{\"if\":[{\"key\":\"%s\",\"lease\":\"%s\"}],\"then\":[{\"put\":\"job-%d\",\"text\":\"%s\"}]}"
+                .formatted(lock, lease, client,
+                        new String(Session.value(random.nextInt(), options), StandardCharsets.US_ASCII));
+        return connection.ask("POST", "/txn", body.getBytes(StandardCharsets.US_ASCII)).status() == OK;
     }
 
     private Attempt tryKadmos(Client connection, List<String> keys, String value, String headers) throws IOException {

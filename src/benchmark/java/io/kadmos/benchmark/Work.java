@@ -26,6 +26,14 @@ enum Work {
     TXN_KEYED(100, ""),
     /** All clients compare and write two of eight keys. All attempts for one transaction count as one request. */
     TXN_HOT(100, ""),
+    /** Eight reads in a transaction. */
+    TXN_GET(0, ""),
+    /** The same eight reads in a batch. */
+    EIGHT_GETS(0, ""),
+    /** Each client writes its own key on the condition of its own lease. */
+    OWN_LEASE(100, ""),
+    /** Each client writes its own key, and all use the same lease. */
+    ONE_LEASE(100, ""),
     /** Key churn: of ten requests, eight read, one creates a key that later expires or is deleted, and one deletes. */
     CHURN(0, ""),
     /** A page of up to 1,000 keys, starting at a random key. */
@@ -47,7 +55,7 @@ enum Work {
     boolean runsOn(Store store) {
         return switch (this) {
             case GET, PUT, MIX -> true;
-            case TXN, TXN_KEYED, TXN_HOT -> store != Store.ETCD_GRPC;
+            case TXN, TXN_KEYED, TXN_HOT, TXN_GET -> store != Store.ETCD_GRPC;
             default -> store.isKadmos();
         };
     }
