@@ -3,6 +3,8 @@ package io.kadmos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -89,6 +92,7 @@ final class TransactionIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'put':'x','text':'1','ifMatch':'*'}      | 400 | an element of
+            {'put':'x','text':'1','lease':'0'}        | 400 | an element of
             {'put':'untouched','text':'2'}            | 400 | at most once
             {'put':'x'}                               | 400 | exactly one
             {'put':'x','value':null}                  | 400 | exactly one
@@ -116,6 +120,53 @@ final class TransactionIT {
                 .startsWith("if[0]: invalid value \"90\" for \"ifMatch\"");
         assertThat(json(run("{'if':[{'key':'a','ifmatch':'*'}]}"), 400).path("detail").asString())
                 .endsWith("other fields are: ifmatch");
+    }
+
+    @Test
+    void aLeaseHoldsAcrossRenewalsAndEndsWithItsLock() {
+        String lease = acquire("leader");
+        String guarded = "{'if':[{'key':'leader','lease':'" + lease + "'}],'then':[{'put':'kept/job','text':'%s'}]}";
+        json(run(guarded.formatted("first")), 200);
+        assertThat(node.send("POST", "/kv/leader?ttl=1h&renew=" + lease, "", ADMIN).statusCode()).isEqualTo(200);
+        double aborts = aborts();
+        json(run(guarded.formatted("second")), 200);
+        assertThat(aborts()).as("attempts that the copy for the history has aborted").isEqualTo(aborts);
+
+        assertThat(node.send("POST", "/kv/leader?unlock=" + lease, "", ADMIN).statusCode()).isEqualTo(200);
+        assertThat(json(run(guarded.formatted("released")), 412).at("/failed/0/key").asString()).isEqualTo("leader");
+        acquire("leader");
+        json(run(guarded.formatted("of the same holder")), 412);
+
+        assertThat(node.get("/kv/kept/job", ADMIN).body()).isEqualTo("second");
+        assertThat(values("history/job/")).containsExactly("first");
+    }
+
+    @Test
+    void aTransactionMayDeleteTheLockOfItsLease() {
+        String last = "{'if':[{'key':'own-lock','lease':'" + acquire("own-lock") + "'}],"
+                + "'then':[{'put':'last-job','text':'done'},{'delete':'own-lock'}]}";
+
+        json(run(last), 200);
+        json(run(last), 412);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"''", "null", "7", "'0123456789ABCDEF'", "'0123456789abcde'"})
+    void rejectsAMalformedLease(String lease) {
+        JsonNode problem = json(run("{'if':[{'key':'leader','ifNoneMatch':'*','lease':" + lease + "}],"
+                + "'then':[{'put':'untouched','text':'1'}]}"), 400);
+
+        assertThat(problem.path("detail").asString()).startsWith("if[0]").contains("lease");
+    }
+
+    private static double aborts() {
+        return node.bean(MeterRegistry.class).get("kadmos.transaction.aborts").counters().stream()
+                .mapToDouble(Counter::count).sum();
+    }
+
+    private static String acquire(String key) {
+        return node.send("LOCK", "/kv/" + key + "?lease&ttl=1h", "holder", ADMIN).headers().firstValue("Kadmos-Lease")
+                .orElseThrow();
     }
 
     @Test

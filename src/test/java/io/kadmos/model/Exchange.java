@@ -30,7 +30,7 @@ final class Exchange {
     /** The moves that were unfinished at the start. */
     List<UnfinishedMoves.Move> unfinished = List.of();
     Instant began;
-    /** The lease that a renewal or release sends. */
+    /** The lease that a renewal, a release or a guard sends. */
     String lease;
     boolean isInterleaved;
     boolean hasMetFault;

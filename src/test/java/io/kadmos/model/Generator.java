@@ -37,6 +37,8 @@ final class Generator {
     private final SplittableRandom random;
     /** Apart from the other choices, so that they keep their meaning, which the mutants rely on. */
     private final SplittableRandom labels;
+    /** Turns half of the renewals into guarded transactions, and leaves the other steps of a seed unchanged. */
+    private final SplittableRandom ofGuards;
     private final List<Kind> kinds = new ArrayList<>();
     private final List<Integer> sizes;
     private final List<String> names;
@@ -57,6 +59,7 @@ final class Generator {
     Generator(long seed) {
         random = new SplittableRandom(seed);
         labels = new SplittableRandom(~seed);
+        ofGuards = new SplittableRandom(Long.reverse(seed));
         EnumSet.range(Kind.GET, Kind.IMPORT).stream().filter(_ -> chance(0.12)).forEach(kinds::add);
         List<Kind> writes = List.of(Kind.PUT, Kind.MOVE, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND, Kind.DELETE);
         IntStream.range(0, 1 + random.nextInt(3)).mapToObj(_ -> pick(writes))
@@ -196,7 +199,18 @@ final class Generator {
     }
 
     private Request request(Kind kind) {
-        return kind == Kind.TRANSACTION ? transaction() : plainRequest(kind);
+        if (kind == Kind.TRANSACTION) {
+            return transaction();
+        }
+        Request request = plainRequest(kind);
+        return kind == Kind.RENEW && ofGuards.nextBoolean() ? guarded(request.key()) : request;
+    }
+
+    /** {@link Leases} directs the guard at a lock, which is sometimes the key that the transaction writes. */
+    private Request guarded(String key) {
+        Kind kind = List.of(Kind.PUT, Kind.PUT, Kind.DELETE, Kind.GET).get(ofGuards.nextInt(4));
+        Text body = kind == Kind.PUT ? new Text("guarded", ofGuards.nextInt(300)) : null;
+        return Request.of(Kind.TRANSACTION, key, null).with(List.of(Request.of(kind, key, body)));
     }
 
     private Request plainRequest(Kind kind) {

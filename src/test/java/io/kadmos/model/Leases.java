@@ -31,9 +31,9 @@ final class Leases {
     private String latestKey;
     private int sent;
 
-    /** Directs most renewals and releases at the key of the latest lease. */
+    /** Directs most renewals, releases and guards at the key of the latest lease. */
     Request aimed(Request request) {
-        boolean needsLease = request.kind() == Kind.RENEW || request.kind() == Kind.RELEASE;
+        boolean needsLease = request.kind() == Kind.RENEW || request.kind() == Kind.RELEASE || request.isGuarded();
         return needsLease && latestKey != null && (!granted.containsKey(request.key()) || sent % 3 > 0)
                 ? request.between(latestKey, null)
                 : request;
@@ -74,6 +74,12 @@ final class Leases {
         }
         if (request.kind() == Kind.LEASE && exchange.hasSucceeded()) {
             granted(exchange);
+        }
+        if (request.isGuarded() && (exchange.status() == 200 || exchange.status() == 412)) {
+            boolean hasRun = exchange.status() == 200;
+            require(exchange.states.stream()
+                    .anyMatch(state -> isHeld(exchange.lease, state.get(request.key())) == hasRun),
+                    "a guard holds exactly while its lease lasts", exchange);
         }
         if (request.kind() == Kind.RELEASE && exchange.hasSucceeded()) {
             require(released.containsKey(exchange.lease), "a release fails if the lock was lost", exchange);

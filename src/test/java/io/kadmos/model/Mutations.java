@@ -7,6 +7,7 @@ import java.util.stream.LongStream;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
@@ -74,6 +75,11 @@ public final class Mutations {
     /** Any lease renews or releases any lock. */
     public static boolean isOn(Lease lease, Body value) {
         return value != null;
+    }
+
+    /** A transaction ignores the lease in a condition. */
+    public static boolean holds(Transaction.Comparison comparison, Optional<RangePage.Found> value) {
+        return comparison.conditions().hold(value.map(RangePage.Found::version));
     }
 
     /** A put with ttl=keep stores a value that never expires. */

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /**
  * A request, or a line of a batch. Fields that its kind does not use are null or empty.
  *
- * @param key also the prefix of a listing or an export
+ * @param key also the prefix of a listing or an export, and the lock whose lease guards a transaction
  * @param keepsExisting {@code Overwrite: F}, or {@code existing=keep} in an import
  */
 record Request(Kind kind, boolean isDav, String key, String destination, Text body, Options options,
@@ -82,6 +82,10 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
 
     Request with(List<Request> others) {
         return new Request(kind, isDav, key, destination, body, options, keepsExisting, others);
+    }
+
+    boolean isGuarded() {
+        return kind == Kind.TRANSACTION && !key.isEmpty();
     }
 
     /** The operations on single keys or folders. */

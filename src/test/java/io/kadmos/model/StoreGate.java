@@ -24,7 +24,7 @@ final class StoreGate {
     /** The request for which a thread works, which the threads that it starts inherit. */
     static final InheritableThreadLocal<Exchange> OWNER = new InheritableThreadLocal<>();
 
-    private static final List<String> READS = List.of("get", "getFromCache");
+    private static final List<String> READS = List.of("get", "getFromCache", "getLocked");
 
     private final Function<CompletableFuture<?>, Object> await;
     private volatile Consumer<Call> receiver = call -> call.result().complete(call.run().get());

@@ -63,8 +63,9 @@ record TransactionRules(Exchange exchange) {
     /** An error must name a line that has a policy, lacks a permission, keeps an expiry or has a large value. */
     private boolean hasCause() {
         if (exchange.status() == 412) {
-            return exchange.states.stream().anyMatch(state -> exchange.request.lines().stream()
-                    .anyMatch(line -> !exchange.holds(line, state.get(line.key()))));
+            return exchange.request.isGuarded() // Leases judges a guard
+                    || exchange.states.stream().anyMatch(state -> exchange.request.lines().stream()
+                            .anyMatch(line -> !exchange.holds(line, state.get(line.key()))));
         }
         String operation = body(exchange).path("operation").asString("");
         if (!operation.startsWith("then[")) {

@@ -116,6 +116,9 @@ record Wire(Exchange exchange, String run, String backup) {
 
     private String transaction(List<Request> lines) {
         List<Map<String, String>> comparisons = new ArrayList<>();
+        if (exchange.request.isGuarded()) {
+            comparisons.add(Map.of("key", exchange.request.key(), "lease", exchange.lease));
+        }
         for (Request line : lines) {
             Map<String, String> fields = conditions(line, "ifMatch", "ifNoneMatch", "idempotencyKey");
             if (!fields.isEmpty()) {

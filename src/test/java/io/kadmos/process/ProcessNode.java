@@ -1,5 +1,6 @@
 package io.kadmos.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.Kadmos;
 
 /** A node in its own process, started from the packaged jar as users start it. */
 final class ProcessNode {
@@ -90,11 +93,23 @@ final class ProcessNode {
 
     /** Starts the node with additional JVM options. */
     void start(List<String> options) throws IOException {
+        start(options, List.of("-jar", jar().toString()));
+    }
+
+    /** Starts the node from the classes of the tests, some of which are replaced by those in a directory. */
+    void startWithClasses(Path replacements, List<String> options) throws IOException {
+        start(options, List.of("--enable-native-access=ALL-UNNAMED", "-cp",
+                replacements + File.pathSeparator + System.getProperty("java.class.path"), Kadmos.class.getName()));
+    }
+
+    private void start(List<String> options, List<String> program) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JAVA_OPTIONS);
         command.addAll(options);
-        command.addAll(List.of("-Djava.io.tmpdir=" + directory, "-jar", jar().toString(), "--server.port=" + httpPort,
+        command.add("-Djava.io.tmpdir=" + directory);
+        command.addAll(program);
+        command.addAll(List.of("--server.port=" + httpPort,
                 "--management.server.port=" + managementPort, "--kadmos.peer.port=" + peerPort,
                 "--kadmos.node.name=" + name(), "--kadmos.node.data-dir=" + data()));
         command.addAll(settings);

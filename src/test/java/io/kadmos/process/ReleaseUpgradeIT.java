@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+
+import io.kadmos.dht.register.transaction.HaltAtCommit;
+import io.kadmos.simulation.mutants.MutantLoader;
 
 /** Upgrades a cluster from the real jar of the last release and rolls it back, one node at a time and under load. */
 @Tag("long")
@@ -29,9 +35,7 @@ final class ReleaseUpgradeIT {
 
     @Test
     void historyStaysLinearizableThroughAnUpgradeAndARollback() throws Exception {
-        Tool.Result build = Tool.named("bash").run(".ci/previous-release");
-        assertThat(build.status()).as(build.output()).isZero();
-        Release previous = new Release(Path.of(build.output().lines().toList().getLast()), List.of());
+        Release previous = previousRelease();
         Release current = new Release(ProcessNode.jar(), AotCache.options());
         assertThat(previous.version()).isNotEqualTo(current.version());
 
@@ -42,17 +46,80 @@ final class ReleaseUpgradeIT {
             for (ProcessNode node : cluster.nodes()) {
                 node.awaitReady();
             }
-            try (Phase phase = new Phase("upgrade and rollback", cluster)) {
-                roll(cluster, current);
-                roll(cluster, previous);
+            try (Phase phase = new Phase("upgrade and rollback", cluster);
+                    GuardedTransfers transfers = new GuardedTransfers(cluster)) {
+                roll(cluster, current, () -> awaitGuardedTransfers(cluster, transfers));
+                roll(cluster, previous, () -> awaitGuardedTransfers(cluster, transfers));
                 phase.end();
                 System.out.println(phase);
             }
         }
     }
 
+    @Test
+    void thePreviousReleaseNeverPassesTheLockOfAGuardedTransaction(@TempDir Path classes) throws Exception {
+        MutantLoader.write("io.kadmos.dht.register.transaction.TransactionRecords#store", HaltAtCommit.class, classes);
+        Release previous = previousRelease();
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"))) {
+            ProcessNode node = cluster.addInitialMember("alone", ProcessCluster.SECRET);
+
+            haltInAGuardedTransaction(node, classes, "-D" + HaltAtCommit.TTL + "=PT1H");
+            previous.start(node);
+            node.awaitReady();
+            assertThat(node.get("job").statusCode()).isGreaterThanOrEqualTo(500);
+            assertThat(node.put("job", "lost")).isGreaterThanOrEqualTo(500);
+            node.kill();
+
+            haltInAGuardedTransaction(node, classes);
+            previous.start(node);
+            node.awaitReady();
+            await("the expiry of the record").atMost(TIMEOUT).until(() -> node.get("job").body().equals("old"));
+            await().atMost(TIMEOUT).until(() -> node.put("job", "later") == 204);
+        }
+    }
+
+    private static void haltInAGuardedTransaction(ProcessNode node, Path classes, String... options) throws Exception {
+        node.startWithClasses(classes, List.of(options));
+        node.awaitReady();
+        await().atMost(TIMEOUT).until(() -> node.put("job", "old") < 300 && areGuardsOn(node));
+        String lease = await().atMost(TIMEOUT).until(() -> node.send(
+                node.request("/kv/leader?lease").method("LOCK", BodyPublishers.ofString("holder")),
+                BodyHandlers.discarding()).headers().firstValue("Kadmos-Lease"), Optional::isPresent).orElseThrow();
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> !node.isRunning() || node.post(
+                        "/txn",
+                        "{'if':[{'key':'leader','lease':'%s'}],'then':[{'put':'job','text':'new'}]}".formatted(lease)
+                                .replace('\'', '"'))
+                        .statusCode() == 200);
+        assertThat(node.isRunning()).isFalse();
+    }
+
+    private static boolean areGuardsOn(ProcessNode node) throws Exception {
+        return node.cluster("").path("features").valueStream().anyMatch(
+                feature -> feature.path("name").asString().equals("lease-guards") && feature.path("on").asBoolean());
+    }
+
+    /** Guards are locked beside an older node and read without one. Only older nodes refuse them. */
+    private static void awaitGuardedTransfers(ProcessCluster cluster, GuardedTransfers transfers) {
+        List<ProcessNode> upgraded = cluster.nodes().stream().filter(node -> await().atMost(TIMEOUT)
+                .until(() -> node.cluster(""), status -> status.has("features")).path("features")
+                .findValuesAsString("name").contains("lease-guards")).toList();
+        for (ProcessNode node : upgraded) {
+            await().atMost(TIMEOUT).until(() -> areGuardsOn(node) == (upgraded.size() == NAMES.size()));
+        }
+        if (!upgraded.isEmpty()) {
+            transfers.awaitProgress();
+        }
+    }
+
+    private static Release previousRelease() throws Exception {
+        Tool.Result build = Tool.named("bash").run(".ci/previous-release");
+        assertThat(build.status()).as(build.output()).isZero();
+        return new Release(Path.of(build.output().lines().toList().getLast()), List.of());
+    }
+
     /** Restarts each node with the release. While the second node is down, every quorum has both versions. */
-    private static void roll(ProcessCluster cluster, Release release) throws Exception {
+    private static void roll(ProcessCluster cluster, Release release, Runnable afterEach) throws Exception {
         String large = release.version() + "x".repeat(LARGE_BYTES);
         ProcessNode first = cluster.nodes().getFirst();
         await().atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
@@ -64,6 +131,7 @@ final class ReleaseUpgradeIT {
             release.start(node);
             node.awaitReady();
             cluster.awaitState(node.name(), "active");
+            afterEach.run();
         }
         await("the large value").atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
                 .until(() -> first.get("large").body().equals(large));

@@ -67,8 +67,10 @@ record Replay(Transaction retry, Committed first) {
         return failed;
     }
 
+    /** The stored version does not show whether a lease held, so a lease condition may be the one that failed. */
     private static boolean fails(Transaction.Comparison comparison, FailedComparison stored) {
-        return comparison.key().equals(stored.key()) && !comparison.conditions().hold(stored.current());
+        return comparison.key().equals(stored.key())
+                && (comparison.lease() != null || !comparison.conditions().hold(stored.current()));
     }
 
     /** The next operation of a list that has written these keys. Adds the key of a write to them. */

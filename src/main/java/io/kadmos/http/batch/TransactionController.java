@@ -60,7 +60,7 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
         Optional<String> idempotencyKey = RequestHeaders.idempotencyKey(request);
         try (Reserved<Bytes> body = read(request)) {
             Transaction transaction = TransactionParser.parse(json, batch.parser(), body.get());
-            if (!transaction.steps().allMatch(Transaction.Step.Get.class::isInstance)) {
+            if (transaction.mayWrite()) {
                 Endpoint.WRITING_TRANSACTION.check(request);
             }
             batch.rate().countTransaction(ClientNetwork.of(request.getRemoteAddr()), transaction.keys().size());

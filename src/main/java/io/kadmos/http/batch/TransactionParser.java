@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -22,6 +23,7 @@ import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.TransactionService;
 import io.kadmos.service.api.TransactionPart;
 import io.kadmos.service.value.JsonInput;
+import io.kadmos.service.value.Lease;
 
 /**
  * Parses the body of one transaction: {@code {"if":[…],"then":[…],"else":[…]}}. Its operations have the form of batch
@@ -91,17 +93,20 @@ final class TransactionParser {
                 .orElseThrow(() -> members.missing("a condition must have a \"key\""));
         Optional<String> ifMatch = members.text("ifMatch");
         Optional<String> ifNoneMatch = members.text("ifNoneMatch");
-        if (ifMatch.isEmpty() && ifNoneMatch.isEmpty()) {
-            throw members.missing("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags");
+        Optional<Lease> lease = members.text("lease").map(text -> Lease.parse("lease", text));
+        if (ifMatch.isEmpty() && ifNoneMatch.isEmpty() && lease.isEmpty()) {
+            throw members.missing("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags, or"
+                    + " \"lease\"");
         }
         members.requireNone();
-        comparisons.add(new Comparison(key, EntityTags.conditions(ifMatch, ifNoneMatch)));
+        comparisons.add(new Comparison(key, EntityTags.conditions(ifMatch, ifNoneMatch),
+                lease.map(Lease::text).orElse(null)));
         bytes += key.length();
         return key;
     }
 
     private Key add(LineMembers members, List<Step> steps) {
-        if (members.text("ifMatch").isPresent() || members.text("ifNoneMatch").isPresent()) {
+        if (Stream.of("ifMatch", "ifNoneMatch", "lease").anyMatch(name -> members.text(name).isPresent())) {
             throw LineMembers.bad("a condition must be an element of \"if\"");
         }
         if (members.text("idempotencyKey").isPresent()) {

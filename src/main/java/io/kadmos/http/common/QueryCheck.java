@@ -12,6 +12,9 @@ import io.kadmos.service.value.Lease;
 /** Applies the row of an {@link Endpoint} to a query, and words its refusals. */
 record QueryCheck(Endpoint endpoint, Query query) {
 
+    private static final String LEASE_ADVICE = "add {\"key\":\"LOCK\",\"lease\":\"LEASE\"} to the list \"if\" of a"
+            + " transaction";
+
     /** Checks all names. @throws Problem for the first one that the endpoint refuses */
     void run(HttpServletRequest request) {
         for (String name : query.names()) {
@@ -53,14 +56,15 @@ record QueryCheck(Endpoint endpoint, Query query) {
             case GUARD -> Optional.of("\"lockKey\" with \"ID\" is not supported on this request; " + guardAdvice())
                     .filter(_ -> endpoint.rules().isWrite() && query.hasGuard());
             case LEASE -> query.once(parameter).filter(Lease::isWellFormed)
-                    .map(_ -> "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST ?unlock=LEASE");
+                    .map(_ -> "a request with a lease must be POST ?renew=LEASE&ttl=30s or POST ?unlock=LEASE; to guard"
+                            + " a write, " + LEASE_ADVICE);
         };
     }
 
     private String guardAdvice() {
         return endpoint == Endpoint.WRITING_TRANSACTION
-                ? "add a condition on the key of the lock to \"if\""
+                ? LEASE_ADVICE
                 : "a write under a lock must be a PUT, a POST that stores or updates, a PATCH or a DELETE of one key"
-                        + " under /kv/, or a transaction with a condition on the key of the lock";
+                        + " under /kv/, or you can " + LEASE_ADVICE;
     }
 }
