@@ -88,7 +88,10 @@ final class EndpointsIT {
             String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/x-ndjson";
             HttpResponse<String> response = node.send(method, target, body, "Content-Type: " + type, "Depth: 0",
                     "Destination: " + route.replace("{key}", "copy"));
-            return new Effect(response.statusCode(), response.statusCode() == 400 ? response.body() : "", "");
+            int status = endpoint == Endpoint.BATCH_WRITE
+                    ? JsonMapper.shared().readTree(response.body()).required("status").asInt()
+                    : response.statusCode();
+            return new Effect(status, status == 400 ? response.body() : "", "");
         }
 
         private static String keys() {
@@ -133,7 +136,8 @@ final class EndpointsIT {
 
     private static String body(Endpoint endpoint, String method, String query) {
         return switch (endpoint) {
-            case BATCH -> "{\"delete\":\"k\"}";
+            case BATCH -> "{\"get\":\"k\"}";
+            case BATCH_WRITE -> "{\"delete\":\"k\"}";
             case TRANSACTION -> "{\"then\":[{\"get\":\"k\"}]}";
             case WRITING_TRANSACTION -> "{\"then\":[{\"delete\":\"k\"}]}";
             case IMPORT -> """

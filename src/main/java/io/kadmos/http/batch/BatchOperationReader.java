@@ -44,6 +44,7 @@ final class BatchOperationReader {
     private final Parts parts;
     private final Requester requester;
     private final ClientNetwork client;
+    private final @Nullable Problem refusalOfWrites;
     /** Completes when a result has been sent; indexed by the operation's number modulo the size. */
     private final CompletableFuture<?>[] taken = new CompletableFuture<?>[MAX_BEGUN];
     /** The completion of the latest operation on each key. Finished entries are removed periodically. */
@@ -62,13 +63,14 @@ final class BatchOperationReader {
     }
 
     BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Requester requester,
-            ClientNetwork client) {
+            ClientNetwork client, @Nullable Problem refusalOfWrites) {
         this.lines = lines;
         this.budget = budget;
         this.limits = limits;
         this.parts = parts;
         this.requester = requester;
         this.client = client;
+        this.refusalOfWrites = refusalOfWrites;
         Arrays.fill(taken, NOW);
     }
 
@@ -165,6 +167,9 @@ final class BatchOperationReader {
     }
 
     private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
+        if (refusalOfWrites != null) {
+            throw refusalOfWrites;
+        }
         PendingOperation<Written> writing = parts.service().beginWrite(requester.inBulk(), order.key(), order.value(),
                 order.options(), turn);
         long line = lines.number();

@@ -7,6 +7,7 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -14,6 +15,7 @@ import org.springframework.stereotype.Component;
 import io.kadmos.access.ClientNetwork;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyRules;
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.Spools;
@@ -58,7 +60,8 @@ public final class Batches {
                 System::nanoTime);
         CountDownLatch bodyRead = new CountDownLatch(request.getContentLengthLong() > 0 ? 1 : 0);
         Batch batch = new Batch(new BatchOperationReader(lines, budget, limits, parts.below(ProxyPrefix.of(request)),
-                exchange.requester(), ClientNetwork.of(request.getRemoteAddr())), client(request, lines, bodyRead));
+                exchange.requester(), ClientNetwork.of(request.getRemoteAddr()), refusalOfWrites(request)),
+                client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold results back until its buffer is full
@@ -94,6 +97,16 @@ public final class Batches {
         BodyRules.requireLength(request);
         if (request.getContentLengthLong() > limits.bytes()) {
             throw limits.exceeded("no operation was applied").with("size", request.getContentLengthLong());
+        }
+    }
+
+    /** The response may begin before the first write has arrived, so the batch as a whole cannot be refused for it. */
+    private static @Nullable Problem refusalOfWrites(HttpServletRequest request) {
+        try {
+            Endpoint.BATCH_WRITE.check(request);
+            return null;
+        } catch (Problem problem) {
+            return problem;
         }
     }
 

@@ -53,8 +53,10 @@ public enum Endpoint {
             .gained(INITIAL).refuses(CONSISTENCY)),
     /** A listing. */
     LIST("GET", "/kv/", reads().honours(PREFIX, AFTER, DELIMITER, LIMIT, FOLLOW).gained(VALUES).refuses(CONSISTENCY)),
-    /** A batch. It counts as a write, because its response may begin before its last line has arrived. */
-    BATCH("POST", "/kv/", writes().refuses(CONSISTENCY)),
+    /** Any batch, before its lines have been read. */
+    BATCH("POST", "/kv/", reads().refuses(CONSISTENCY, LEASE)),
+    /** A put or delete in a batch, which is refused in its own result. Only the handler can select this row. */
+    BATCH_WRITE("POST", "/kv/", writes().refuses(CONSISTENCY)),
     /** A change stream of one key. */
     WATCH_KEY("GET", "/kv/{key}", reads().when(FOLLOW).honours(FOLLOW, VALUES, RESET, SINCE, LAST_EVENT_ID)
             .gained(INITIAL).refuses(CONSISTENCY)),
