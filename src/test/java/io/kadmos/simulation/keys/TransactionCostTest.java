@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +21,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
@@ -28,6 +32,7 @@ import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
+import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.runtime.RowName;
@@ -42,6 +47,9 @@ class TransactionCostTest {
     private static final Key LOCK = Key.of("lock");
     private static final Key HOT = Key.of("hot");
     private static final Duration SPAN = Duration.ofSeconds(3);
+
+    /** Without contention, such a transaction takes about 30. */
+    private static final int MAX_DATAGRAMS = 120;
 
     private ScriptedScenario script;
     private final List<TransactionOutcome> outcomes = new ArrayList<>();
@@ -150,6 +158,42 @@ class TransactionCostTest {
 
         assertThat(outcomes).filteredOn(Aborted.class::isInstance)
                 .containsOnly(new Aborted(NotApplied.Reason.CONFLICT));
+    }
+
+    @Test
+    void takesFewLocksInVainWhenSixteenClientsCompareAndWriteTwoOfEightKeys() {
+        start(3);
+        script.slowNetwork(Duration.ofMillis(2));
+        RandomGenerator random = new SplittableRandom(1);
+        List<Key> keys = IntStream.range(0, 8).mapToObj(i -> Key.of("hot-" + i)).toList();
+        long before = script.datagrams();
+
+        IntStream.range(0, 16).forEach(client -> swapTwo(client % 3, keys, List.of(), new HashMap<>(), random));
+        script.pass(SPAN);
+
+        long commits = outcomes.stream().filter(Steps::isApplied).count();
+        assertThat((script.datagrams() - before) / commits).isLessThan(MAX_DATAGRAMS);
+    }
+
+    /** Retries the same two keys with their new versions until it commits, and then draws two others. */
+    private void swapTwo(int through, List<Key> all, List<Key> retried, Map<Key, Version> seen, RandomGenerator random) {
+        List<Key> keys = retried.isEmpty()
+                ? random.ints(0, all.size()).distinct().limit(2).mapToObj(all::get).toList()
+                : retried;
+        var _ = begin(through, new Transaction(keys.stream()
+                .map(key -> new Comparison(key, Conditions.NONE.andUnchanged(Optional.ofNullable(seen.get(key)))))
+                .toList(), keys.stream().map(key -> Steps.put(key, "value")).toList(),
+                keys.stream().<Step>map(Step.Get::new).toList(), null)).thenAccept(outcome -> {
+                    outcomes.add(outcome);
+                    for (Result result : outcome instanceof Committed done ? done.results() : List.<Result>of()) {
+                        if (result instanceof Result.Stored(var key, var applied)) {
+                            seen.put(key, applied.version());
+                        } else if (result instanceof Result.Got(var key, var value)) {
+                            value.ifPresent(found -> seen.put(key, found.version()));
+                        }
+                    }
+                    swapTwo(through, all, Steps.isApplied(outcome) ? List.of() : keys, seen, random);
+                });
     }
 
     /** Each of 48 clients writes its own key. */

@@ -213,6 +213,11 @@ public final class ScriptedScenario {
         scenario.network().heal(partition);
     }
 
+    /** The number of datagrams that the network has carried. */
+    public long datagrams() {
+        return scenario.network().carried();
+    }
+
     public void slowNetwork(Duration latency) {
         scenario.network().conditions(new NetworkConditions(latency, 0, 0, 0, 0));
     }
