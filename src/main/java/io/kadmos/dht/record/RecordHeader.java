@@ -1,5 +1,6 @@
 package io.kadmos.dht.record;
 
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,12 @@ public record RecordHeader(Ballot accepted, Version version, boolean tombstone, 
      */
     public boolean isExpiredAt(TrustedTime now) {
         return expiresAtMillis != NEVER && lock == null && now.hasCome(expiresAtMillis);
+    }
+
+    /** Whether this is a tombstone whose only write is its own delete. */
+    public boolean isDeleteOfNothing() {
+        List<AppliedOp> writes = history.newest();
+        return tombstone && writes.size() == 1 && writes.getFirst().version().equals(version);
     }
 
     /** Returns this header with a different history. */

@@ -160,6 +160,15 @@ public final class Rows {
                 || (row.isLocked() && record.header().lock() == null) || bytes < disk.bytesUntilReserve();
     }
 
+    /**
+     * Like {@link #hasSpaceFor}, for a new write. The delete of a client's key that has never had a record frees
+     * nothing. Such deletes could use up the reserve, without which their tombstones cannot be dropped.
+     */
+    public boolean hasSpaceToAccept(Row row, StoredRecord record) {
+        return hasSpaceFor(row, record) && (disk.bytesUntilReserve() > 0 || row.key().isInternal()
+                || row.isCorrupt() || row.record().isPresent() || !record.header().isDeleteOfNothing());
+    }
+
     /** Whether {@link #hasSpaceFor} holds for every record. */
     public boolean hasSpaceForAnyRecord() {
         return Body.MAX_VALUE_BYTES < disk.bytesUntilReserve();

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.BackgroundTask;
 import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.NodeStatus;
@@ -103,6 +104,25 @@ class DiskSpaceTest {
             scenario.within(UNTIL_COLLECTED, isCollected());
             scenario.drain(2);
             scenario.within(ScriptedScenario.LONG, Facts.hasLeft(2));
+        });
+    }
+
+    @Test
+    void deletesOfKeysThatNeverExistedLeaveTheReserveFree() {
+        run(scenario -> {
+            scenario.put(0, "value");
+            SimulatedVolume volume = scenario.machine(2).disk().volume();
+            volume.leaveFree(-SimulatedVolume.RESERVE_BYTES / 2);
+
+            for (int i = 0; i < 100; i++) {
+                scenario.delete(0, "k".repeat(400) + i);
+            }
+            scenario.delete(0);
+            scenario.pass(Duration.ofSeconds(10));
+
+            assertThat(volume.refusedWrites()).isZero();
+            assertThat(scenario.cluster().durable(scenario.machine(2), Key.of(scenario.key())))
+                    .hasValueSatisfying(record -> assertThat(record.header().tombstone()).isTrue());
         });
     }
 

@@ -166,7 +166,7 @@ public final class ReplicaServer {
             switch (isAdmitted.test(row) ? Acceptor.accept(row, record) : new Verdict.Refuse(new Response.Declined())) {
                 case Verdict.Refuse(var refusal) -> reply.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
-                case Verdict.Grant() when !rows.hasSpaceFor(row, record) -> reply.accept(new Response.Busy());
+                case Verdict.Grant() when !rows.hasSpaceToAccept(row, record) -> reply.accept(new Response.Busy());
                 // protocol.md R22; nobody can watch the registers of an upload
                 case Verdict.Grant() when !row.key().isOfUpload() && closedTimestamps.isTooLate(record) ->
                     reply.accept(
