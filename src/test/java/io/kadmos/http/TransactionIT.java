@@ -136,6 +136,9 @@ final class TransactionIT {
         assertThat(json(run(guarded.formatted("released")), 412).at("/failed/0/key").asString()).isEqualTo("leader");
         acquire("leader");
         json(run(guarded.formatted("of the same holder")), 412);
+        node.send("DELETE", "/kv/leader", "", ADMIN);
+        node.send("LOCK", "/kv/leader", "other", ADMIN, "Content-Type: text/plain;kadmos-lease=" + lease);
+        json(run(guarded.formatted("of a lock that names the lease in its type")), 412);
 
         assertThat(node.get("/kv/kept/job", ADMIN).body()).isEqualTo("second");
         assertThat(values("history/job/")).containsExactly("first");

@@ -53,7 +53,7 @@ public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
 
     /** The media type without any mark, so that a client cannot set one. */
     public static String removeAll(String type) {
-        String rest = parse(type).mediaType;
+        String rest = parse(parse(type).mediaType + LOCK).mediaType; // LOCK would turn a bare lease into a mark
         return rest.length() == type.length() ? type : removeAll(rest.stripTrailing());
     }
 
