@@ -33,7 +33,7 @@ final class UnknownSettings {
     private static final String APPLICATION_INFO = "applicationInfo";
     /** The variables of the command line client, which may share the node's environment. */
     private static final Set<String> OF_CLIENT = Set.of("KADMOS_URL", "KADMOS_TOKEN", "KADMOS_CA_FILE",
-            "KADMOS_CERT_FILE", "KADMOS_KEY_FILE", "KADMOS_FENCE");
+            "KADMOS_CERT_FILE", "KADMOS_KEY_FILE", "KADMOS_FENCE", "KADMOS_LEASE");
     private static final String KADMOS = "kadmos";
 
     private final SettingNames names;
