@@ -1,18 +1,15 @@
 package io.kadmos.service;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonToken;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.access.Action;
 import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
@@ -56,7 +53,6 @@ public final class LockService {
     /** A release starts again only if the key was written between its read and its delete. */
     private static final int MAX_ATTEMPTS = 16;
 
-    private final KeyOperations store;
     private final PolicyEnforcer policies;
     private final Admission admission;
     private final TerraformStates states;
@@ -65,7 +61,6 @@ public final class LockService {
 
     LockService(KeyOperations store, PolicyEnforcer policies, LargeValues large, Admission admission,
             GatewaySettings settings) {
-        this.store = store;
         this.policies = policies;
         this.admission = admission;
         this.states = new TerraformStates(store, large);
@@ -191,26 +186,7 @@ public final class LockService {
         states.requireNoState(requester, key);
     }
 
-    /**
-     * The conditions of a write that must hold a lock. The write requires the version that the key had before the lock
-     * was checked, so it cannot replace the value of a later holder, however long it takes.
-     *
-     * @throws Problem if the lock is not held with that ID
-     */
-    public Conditions fenced(Requester requester, Key key, Conditions conditions, Key lock, String holderId) {
-        requester.principal().require(Action.READ, lock);
-        Bytes claim = Bytes.wrap(JsonMapper.shared().writeValueAsBytes(Map.of("ID", holderId)));
-        try (Reserved<Optional<Read.Value>> before = store.read(requester, key, Consistency.LINEARIZABLE);
-                Reserved<Optional<Read.Value>> held = store.read(requester, lock, Consistency.LINEARIZABLE)) {
-            if (held.get().filter(value -> isSameHolder(claim, value.body().value())).isEmpty()) {
-                throw new Problem(Kind.PRECONDITION_FAILED, "the lock in \"lockKey\" must be held with this \"ID\"; the"
-                        + " lock was released, or \"lockKey\" is not the key of lock_address");
-            }
-            return conditions.andUnchanged(before.get().map(Read.Value::version));
-        }
-    }
-
-    private static boolean isSameHolder(Bytes claim, Bytes stored) {
+    static boolean isSameHolder(Bytes claim, Bytes stored) {
         return claim.equals(stored) || id(claim).filter(id -> id(stored).equals(Optional.of(id))).isPresent();
     }
 

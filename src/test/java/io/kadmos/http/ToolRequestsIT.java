@@ -217,6 +217,30 @@ final class ToolRequestsIT {
     }
 
     @Test
+    void concurrentUpdatesUnderOneLockAreAllApplied() {
+        assertThat(status("LOCK", "/kv/counting", ALICE, ADMIN)).isEqualTo(200);
+
+        assertThat(IntStream.range(0, 40).boxed().gather(Gatherers.mapConcurrent(4,
+                _ -> status("POST", "/kv/counted?add=1&lockKey=counting&ID=a", "", ADMIN)))).containsOnly(200);
+
+        assertThat(gateway.get("/kv/counted", ADMIN).body()).isEqualTo("40");
+        assertThat(status("DELETE", "/kv/counted?lockKey=counting&ID=a", "", ADMIN, "If-None-Match: *")).isEqualTo(412);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST, add=5, ''", "PUT, '', 5", "DELETE, '', ''"})
+    void aRetryIsRecognizedAfterItsLockWasReleased(String method, String query, String body) {
+        String lock = "released-" + method;
+        String target = "/kv/" + lock + "-value?lockKey=" + lock + "&ID=a&" + query;
+        assertThat(status("LOCK", "/kv/" + lock, ALICE, ADMIN)).isEqualTo(200);
+        int first = status(method, target, body, ADMIN, "Idempotency-Key: first");
+        assertThat(status("UNLOCK", "/kv/" + lock, ALICE, ADMIN)).isEqualTo(200);
+
+        assertThat(status(method, target, body, ADMIN, "Idempotency-Key: first")).isEqualTo(first).isLessThan(300);
+        assertThat(status(method, target, body, ADMIN, "Idempotency-Key: second")).isEqualTo(412);
+    }
+
+    @Test
     void exactlyOneOfManyContendersGetsALock() {
         List<Integer> statuses = IntStream.range(0, 16).boxed()
                 .gather(Gatherers.mapConcurrent(16, i -> status("LOCK", "/kv/contended", "holder " + i, ADMIN)))

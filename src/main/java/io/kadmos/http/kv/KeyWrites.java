@@ -24,9 +24,9 @@ import io.kadmos.http.common.RequestBody;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.HolderGuard;
 import io.kadmos.service.KeyValueService;
 import io.kadmos.service.LockService;
-import io.kadmos.service.api.Content;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.value.MergePatch;
@@ -34,7 +34,7 @@ import io.kadmos.service.value.Update;
 
 /** Handles PUT, POST, PATCH and DELETE of one key, on the thread of the request. Thread-safe. */
 @Component
-record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, BodyReader bodies) {
+record KeyWrites(KeyValueService service, LockService locks, HolderGuard guard, KeyPath paths, BodyReader bodies) {
 
     private static final List<String> METHOD_OVERRIDES = List.of("X-HTTP-Method-Override", "X-HTTP-Method",
             "X-Method-Override");
@@ -45,21 +45,27 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     private void store(Exchange exchange, Key key, @Nullable Problem ifEmpty) throws IOException {
         Query query = new Query(exchange.request().getQueryString());
-        WriteOptions options = guarded(exchange, key,
-                RequestHeaders.writeOptions(exchange.request(), Optional.empty())
-                        .withTtlOfPut(query.once(Parameter.TTL)));
-        Content content = RequestBody.content(exchange.request(), ifEmpty);
-        exchange.stored(service.put(exchange.requester(), key, content, options));
+        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty())
+                .withTtlOfPut(query.once(Parameter.TTL));
+        HolderGuard.Guarded put = given -> service.put(exchange.requester(), key,
+                RequestBody.content(exchange.request(), ifEmpty), given);
+        exchange.stored(query.hasGuard()
+                ? guard.once(exchange.requester(), key, options, claim(query), put)
+                : put.write(options));
     }
 
-    /** Adds the conditions of {@code ?lockKey&ID}. @throws Problem if that lock is not held */
-    private WriteOptions guarded(Exchange exchange, Key key, WriteOptions options) {
+    /** Runs a write that can be repeated, under the lock of {@code ?lockKey&ID} if the request names one. */
+    private Written guarded(Exchange exchange, Key key, WriteOptions options, HolderGuard.Guarded write)
+            throws IOException {
         Query query = new Query(exchange.request().getQueryString());
         return query.hasGuard()
-                ? options.with(locks.fenced(exchange.requester(), key, options.conditions(),
-                        paths.names().of(query.once(Parameter.LOCK_KEY).orElseThrow()),
-                        query.once(Parameter.HOLDER_ID).orElseThrow()))
-                : options;
+                ? guard.repeating(exchange.requester(), key, options, claim(query), write)
+                : write.write(options);
+    }
+
+    private HolderGuard.Claim claim(Query query) {
+        return new HolderGuard.Claim(paths.names().of(query.once(Parameter.LOCK_KEY).orElseThrow()),
+                query.once(Parameter.HOLDER_ID).orElseThrow());
     }
 
     /** A POST without a function stores like PUT, unless anything suggests that the client meant something else. */
@@ -119,9 +125,9 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
     private void change(Exchange exchange, Key key, Update change) throws IOException {
         Query query = new Query(exchange.request().getQueryString());
         Optional<String> ttl = query.once(Parameter.TTL);
-        WriteOptions options = guarded(exchange, key,
-                RequestHeaders.writeOptions(exchange.request(), ttl.or(() -> query.once(Parameter.INITIAL_TTL))));
-        Written written = service.update(exchange.requester(), key, change, ttl.isEmpty(), options);
+        Written written = guarded(exchange, key,
+                RequestHeaders.writeOptions(exchange.request(), ttl.or(() -> query.once(Parameter.INITIAL_TTL))),
+                options -> service.update(exchange.requester(), key, change, ttl.isEmpty(), options));
         exchange.stored(written);
         HttpServletResponse response = exchange.response();
         Body value = written.applied().value();
@@ -136,11 +142,12 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
 
     void delete(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
-        WriteOptions options = guarded(exchange, key, RequestHeaders.writeOptions(request, Optional.empty()));
+        WriteOptions options = RequestHeaders.writeOptions(request, Optional.empty());
         if (isUnlock(request)) {
             locks.requireNoState(exchange.requester(), key);
         }
-        exchange.written(service.delete(exchange.requester(), key, options), HttpServletResponse.SC_NO_CONTENT);
+        exchange.written(guarded(exchange, key, options, given -> service.delete(exchange.requester(), key, given)),
+                HttpServletResponse.SC_NO_CONTENT);
     }
 
     /** Whether a DELETE is what Terraform sends as its {@code unlock_method}: it describes a body, even if empty. */

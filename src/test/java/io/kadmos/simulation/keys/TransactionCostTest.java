@@ -176,7 +176,8 @@ class TransactionCostTest {
     }
 
     /** Retries the same two keys with their new versions until it commits, and then draws two others. */
-    private void swapTwo(int through, List<Key> all, List<Key> retried, Map<Key, Version> seen, RandomGenerator random) {
+    private void swapTwo(int through, List<Key> all, List<Key> retried, Map<Key, Version> seen,
+            RandomGenerator random) {
         List<Key> keys = retried.isEmpty()
                 ? random.ints(0, all.size()).distinct().limit(2).mapToObj(all::get).toList()
                 : retried;
