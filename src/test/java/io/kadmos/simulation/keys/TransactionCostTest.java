@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -51,6 +53,7 @@ class TransactionCostTest {
     /** Without contention, such a transaction takes about 30. */
     private static final int MAX_DATAGRAMS = 120;
 
+    @SuppressWarnings("NullAway.Init") // each test begins with start
     private ScriptedScenario script;
     private final List<TransactionOutcome> outcomes = new ArrayList<>();
     private boolean isRepeating = true;
@@ -120,10 +123,10 @@ class TransactionCostTest {
                 .collect(Collectors
                         .partitioningBy(
                                 key -> script.cluster().members(key).stream().filter(Machine::isUp).count() >= 2));
-        Key available = isAvailable.get(true).getFirst();
+        Key available = Objects.requireNonNull(isAvailable.get(true)).getFirst();
         script.pass(Duration.ofSeconds(15));
 
-        var reader = begin(0, Steps.gets(available, isAvailable.get(false).getFirst()));
+        var reader = begin(0, Steps.gets(available, Objects.requireNonNull(isAvailable.get(false)).getFirst()));
         script.pass(Duration.ofMillis(50));
         assertThat(hasRecord(available)).isFalse();
         var writer = begin(0, Steps.when(List.of(), Steps.put(available, "value")));
@@ -222,7 +225,7 @@ class TransactionCostTest {
     private void keepRewriting(Key key) {
         Mutation.Function rewrite = new Mutation.Function() {
             @Override
-            public Mutation.Next apply(Body present) {
+            public Mutation.Next apply(@Nullable Body present) {
                 return new Mutation.Next.Value(Scenario.body("value"));
             }
 

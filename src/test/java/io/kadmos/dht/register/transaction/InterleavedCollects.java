@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
@@ -28,6 +29,7 @@ import io.kadmos.dht.register.coordinator.Observation;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.transaction.Transaction.Comparison;
 import io.kadmos.dht.register.transaction.Transaction.Step;
+import io.kadmos.simulation.script.Ending;
 
 /**
  * Runs {@link Collects} on atomic registers in memory, whose reads interleave at random with a few writes, deletes and
@@ -47,7 +49,7 @@ public final class InterleavedCollects implements Collects.Store {
     private final Set<Map<Key, Version>> moments = new HashSet<>();
     private int epoch = 1;
     private long clock;
-    private Collects.Ending ending;
+    private Collects.@Nullable Ending ending;
 
     private InterleavedCollects(RandomGenerator random) {
         this.random = random;
@@ -110,7 +112,7 @@ public final class InterleavedCollects implements Collects.Store {
 
     private void dropTombstones() {
         epoch++;
-        chosen.values().removeIf(held -> held.header().tombstone());
+        chosen.values().removeIf(held -> held.read().value().isEmpty());
     }
 
     private ReplicaValue record(boolean isTombstone) {
@@ -120,8 +122,8 @@ public final class InterleavedCollects implements Collects.Store {
     }
 
     private void noteMoment() {
-        moments.add(chosen.entrySet().stream().filter(each -> !each.getValue().header().tombstone())
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().header().version())));
+        moments.add(chosen.entrySet().stream().filter(each -> each.getValue().read().value().isPresent())
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().read().value().orElseThrow().version())));
     }
 
     @Override
