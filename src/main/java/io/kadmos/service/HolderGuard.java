@@ -90,8 +90,7 @@ public record HolderGuard(KeyOperations store) {
                 throw problem;
             }
         }
-        throw new Problem(Kind.PRECONDITION_FAILED,
-                "the lock in \"lockKey\" must be held with this \"ID\"; the lock was"
-                        + " released, or \"lockKey\" is not the key of lock_address");
+        throw new Problem(Kind.PRECONDITION_FAILED, "the lock in \"lockKey\" must be held with this \"ID\"; it was"
+                + " released, its body is not JSON with that \"ID\", or \"lockKey\" is not the key of lock_address");
     }
 }

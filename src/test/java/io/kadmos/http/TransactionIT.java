@@ -145,6 +145,19 @@ final class TransactionIT {
     }
 
     @Test
+    void refusesAWriteWithALeaseInItsHeader() {
+        String lease = acquire("in-header");
+        String header = "Kadmos-Lease: " + lease;
+
+        assertThat(json(node.put("/kv/untouched", "1", ADMIN, header), 400).path("detail").asString())
+                .contains("\"if\"");
+        json(run("{'then':[{'put':'untouched','text':'1'}]}", header), 400);
+
+        json(run("{'then':[{'get':'untouched'}]}", header), 200);
+        assertThat(node.send("POST", "/kv/in-header?unlock=" + lease, "", ADMIN, header).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void aTransactionMayDeleteTheLockOfItsLease() {
         String last = "{'if':[{'key':'own-lock','lease':'" + acquire("own-lock") + "'}],"
                 + "'then':[{'put':'last-job','text':'done'},{'delete':'own-lock'}]}";

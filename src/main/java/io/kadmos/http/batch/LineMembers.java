@@ -83,7 +83,7 @@ final class LineMembers {
     private static Object member(String name, JsonParser parser) {
         JsonToken token = parser.currentToken();
         if (token != JsonToken.VALUE_STRING && !(token == JsonToken.VALUE_NUMBER_INT && name.equals(TIME_TO_LIVE))) {
-            throw bad("\"" + name + "\" must be a string");
+            throw bad("\"" + name + "\" must be a string" + (token == JsonToken.VALUE_NULL ? ", or be omitted" : ""));
         }
         return name.equals(VALUE) ? decode(parser) : parser.getString();
     }
@@ -97,7 +97,9 @@ final class LineMembers {
             }
             return value;
         } catch (JacksonException e) {
-            throw notBase64(JsonInput.describeInLine(e));
+            throw notBase64(e.getOriginalMessage().contains("Base64Variant")
+                    ? "its length or its padding is wrong"
+                    : JsonInput.describeInLine(e));
         }
     }
 

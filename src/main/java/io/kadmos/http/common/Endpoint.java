@@ -186,6 +186,9 @@ public enum Endpoint {
         if (request.getQueryString() != null && !rules.isUnchecked()) {
             new QueryCheck(this, new Query(request.getQueryString())).run(request);
         }
+        if (rules.isWrite() && this != ACQUIRE_LOCK && treatment(RENEW) != Treatment.HONOURED) {
+            QueryCheck.refuseLeaseHeader(request);
+        }
     }
 
     /** What this endpoint does with a parameter. */

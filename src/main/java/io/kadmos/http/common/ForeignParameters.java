@@ -60,7 +60,8 @@ final class ForeignParameters {
             case "value" -> when(method.equals("PUT") && request.getContentLengthLong() <= 0
                     && request.getHeader("Transfer-Encoding") == null, "send the value as the request body");
             case "expiration", "expirationttl" -> when(!WITHOUT_EXPIRY.contains(method), EXPIRY);
-            case "lease" -> when(!WITHOUT_EXPIRY.contains(method) && !method.equals("LOCK"), EXPIRY);
+            case "lease" -> when(!WITHOUT_EXPIRY.contains(method) && !method.equals("LOCK"),
+                    "to guard a write, " + QueryCheck.LEASE_ADVICE + "; for an expiry, " + EXPIRY);
             case "atomic" -> when(request.getRequestURI().equals(KeyPath.PREFIX) && !is(OFF, name, query),
                     "a batch is not atomic, so send a transaction to POST /txn");
             default -> null;

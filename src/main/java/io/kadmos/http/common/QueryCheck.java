@@ -12,7 +12,7 @@ import io.kadmos.service.value.Lease;
 /** Applies the row of an {@link Endpoint} to a query, and words its refusals. */
 record QueryCheck(Endpoint endpoint, Query query) {
 
-    private static final String LEASE_ADVICE = "add {\"key\":\"LOCK\",\"lease\":\"LEASE\"} to the list \"if\" of a"
+    static final String LEASE_ADVICE = "add {\"key\":\"LOCK\",\"lease\":\"LEASE\"} to the list \"if\" of a"
             + " transaction";
 
     /** Checks all names. @throws Problem for the first one that the endpoint refuses */
@@ -30,6 +30,15 @@ record QueryCheck(Endpoint endpoint, Query query) {
                         + " stores a value; to update a value, use ?add=5, ?append or ?touch&ttl=30s");
             }
             ParameterNames.refuseNearMiss(name, endpoint.rules().spelled());
+        }
+    }
+
+    /** The lease arrives in this header, so a client may send it back and expect a guarded write. */
+    static void refuseLeaseHeader(HttpServletRequest request) {
+        String lease = request.getHeader("Kadmos-Lease");
+        if (lease != null && Lease.isWellFormed(lease)) {
+            throw new Problem(Kind.BAD_REQUEST, "the header Kadmos-Lease is not supported on a request; to guard a"
+                    + " write, " + LEASE_ADVICE);
         }
     }
 

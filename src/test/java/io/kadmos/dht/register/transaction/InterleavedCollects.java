@@ -123,7 +123,8 @@ public final class InterleavedCollects implements Collects.Store {
 
     private void noteMoment() {
         moments.add(chosen.entrySet().stream().filter(each -> each.getValue().read().value().isPresent())
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().read().value().orElseThrow().version())));
+                .collect(Collectors.toMap(Map.Entry::getKey,
+                        each -> each.getValue().read().value().orElseThrow().version())));
     }
 
     @Override
