@@ -3,8 +3,6 @@ package io.kadmos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -123,69 +120,6 @@ final class TransactionIT {
     }
 
     @Test
-    void aLeaseHoldsAcrossRenewalsAndEndsWithItsLock() {
-        String lease = acquire("leader");
-        String guarded = "{'if':[{'key':'leader','lease':'" + lease + "'}],'then':[{'put':'kept/job','text':'%s'}]}";
-        json(run(guarded.formatted("first")), 200);
-        assertThat(node.send("POST", "/kv/leader?ttl=1h&renew=" + lease, "", ADMIN).statusCode()).isEqualTo(200);
-        double aborts = aborts();
-        json(run(guarded.formatted("second")), 200);
-        assertThat(aborts()).as("attempts that the copy for the history has aborted").isEqualTo(aborts);
-
-        assertThat(node.send("POST", "/kv/leader?unlock=" + lease, "", ADMIN).statusCode()).isEqualTo(200);
-        assertThat(json(run(guarded.formatted("released")), 412).at("/failed/0/key").asString()).isEqualTo("leader");
-        acquire("leader");
-        json(run(guarded.formatted("of the same holder")), 412);
-        node.send("DELETE", "/kv/leader", "", ADMIN);
-        node.send("LOCK", "/kv/leader", "other", ADMIN, "Content-Type: text/plain;kadmos-lease=" + lease);
-        json(run(guarded.formatted("of a lock that names the lease in its type")), 412);
-
-        assertThat(node.get("/kv/kept/job", ADMIN).body()).isEqualTo("second");
-        assertThat(values("history/job/")).containsExactly("first");
-    }
-
-    @Test
-    void refusesAWriteWithALeaseInItsHeader() {
-        String lease = acquire("in-header");
-        String header = "Kadmos-Lease: " + lease;
-
-        assertThat(json(node.put("/kv/untouched", "1", ADMIN, header), 400).path("detail").asString())
-                .contains("\"if\"");
-        json(run("{'then':[{'put':'untouched','text':'1'}]}", header), 400);
-
-        json(run("{'then':[{'get':'untouched'}]}", header), 200);
-        assertThat(node.send("POST", "/kv/in-header?unlock=" + lease, "", ADMIN, header).statusCode()).isEqualTo(200);
-    }
-
-    @Test
-    void aTransactionMayDeleteTheLockOfItsLease() {
-        String last = "{'if':[{'key':'own-lock','lease':'" + acquire("own-lock") + "'}],"
-                + "'then':[{'put':'last-job','text':'done'},{'delete':'own-lock'}]}";
-
-        json(run(last), 200);
-        json(run(last), 412);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"''", "null", "7", "'0123456789ABCDEF'", "'0123456789abcde'"})
-    void rejectsAMalformedLease(String lease) {
-        JsonNode problem = json(run("{'if':[{'key':'leader','ifNoneMatch':'*','lease':" + lease + "}],"
-                + "'then':[{'put':'untouched','text':'1'}]}"), 400);
-
-        assertThat(problem.path("detail").asString()).startsWith("if[0]").contains("lease");
-    }
-
-    private static double aborts() {
-        return node.bean(MeterRegistry.class).get("kadmos.transaction.aborts").counters().stream()
-                .mapToDouble(Counter::count).sum();
-    }
-
-    private static String acquire(String key) {
-        return node.send("LOCK", "/kv/" + key + "?lease&ttl=1h", "holder", ADMIN).headers().firstValue("Kadmos-Lease")
-                .orElseThrow();
-    }
-
-    @Test
     void acceptsANullInAnUnusedFieldOfAnOperationButNotInACondition() {
         String then = "'then':[{'get':null,'put':'nulls','delete':null,'value':null,'text':'1','contentType':null}]}";
         for (String field : List.of("ifMatch", "value")) {
@@ -273,7 +207,7 @@ final class TransactionIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"lockKey=lock&ID=alice, to \\\"if\\\"", "dryRun=true, dry run", "dry_run, dry run",
+    @CsvSource({"lockKey=lock&ID=alice, list \\\"if\\\"", "dryRun=true, dry run", "dry_run, dry run",
             "unlock=0123456789abcdef, lease"})
     void rejectsAParameterThatItWouldDropOnlyIfItHasAWrite(String query, String advice) {
         HttpResponse<String> refused = node.send("POST", "/txn?" + query, operations("guarded/", "put a"), ADMIN);

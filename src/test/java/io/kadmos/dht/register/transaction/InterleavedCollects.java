@@ -29,7 +29,6 @@ import io.kadmos.dht.register.coordinator.Observation;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.transaction.Transaction.Comparison;
 import io.kadmos.dht.register.transaction.Transaction.Step;
-import io.kadmos.simulation.script.Ending;
 
 /**
  * Runs {@link Collects} on atomic registers in memory, whose reads interleave at random with a few writes, deletes and
