@@ -38,7 +38,7 @@ record TransactionRecords(RegisterClient registers) {
 
     /** Older versions can neither abort nor pass a guarded attempt, so its record expires if it is left behind. */
     private static final Duration GUARDED_TTL = Duration.ofSeconds(3);
-    /** One draw takes less than a microsecond. */
+    /** Each draw costs one hash on the event loop. */
     private static final int MAX_DRAWS = 128;
 
     /** What a quorum holds for a transaction. */
