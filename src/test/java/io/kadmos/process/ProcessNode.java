@@ -93,7 +93,12 @@ final class ProcessNode {
 
     /** Starts the node with additional JVM options. */
     void start(List<String> options) throws IOException {
-        start(options, List.of("-jar", jar().toString()));
+        startFrom(jar(), options);
+    }
+
+    /** Starts the node from another jar, such as that of a release. */
+    void startFrom(Path jar, List<String> options) throws IOException {
+        start(options, List.of("-jar", jar.toString()));
     }
 
     /** Starts the node from the classes of the tests, some of which are replaced by those in a directory. */

@@ -11,20 +11,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 import io.kadmos.dht.register.transaction.HaltAtCommit;
 import io.kadmos.simulation.mutants.MutantLoader;
 
 /** Upgrades a cluster from the real jar of the last release and rolls it back, one node at a time and under load. */
 @Tag("long")
-@Isolated("it changes the jar that nodes start from")
+@Order(1)
 final class ReleaseUpgradeIT {
 
-    private static final String JAR_PROPERTY = "packaged.jar";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final List<String> NAMES = List.of("alice", "bob", "carol");
     /** Values above 1 MiB are stored in chunks, which the load does not cover. */
@@ -146,12 +145,7 @@ final class ReleaseUpgradeIT {
         }
 
         void start(ProcessNode node) throws IOException {
-            String packaged = System.setProperty(JAR_PROPERTY, jar.toString());
-            try {
-                node.start(javaOptions);
-            } finally {
-                System.setProperty(JAR_PROPERTY, packaged);
-            }
+            node.startFrom(jar, javaOptions);
         }
     }
 }
