@@ -276,7 +276,10 @@ record ChangeRules(Exchange exchange, Change change) {
         boolean keepsExpiry = source.expiresAt() != null && !source.origin().hasCacheExpiry()
                 && from.defaultTtl() == null && from.type() != Mode.ARCHIVE;
         Duration left = keepsExpiry ? Duration.between(change.time(), source.expiresAt()) : null;
-        return stored(source.content(), source.label(),
+        // Exception: the marker of an unfinished transfer loses its state in a copy, and in the move that completes it.
+        boolean losesState = operation.isDav() && source.isUnfinishedMarker()
+                && (operation.kind() == Kind.COPY || !change.after().isUnfinishedMarker());
+        return stored(source.content(), losesState ? Label.FOLDER : source.label(),
                 Optional.ofNullable(operation.options().ttl()).orElse(left), to);
     }
 
