@@ -35,7 +35,6 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x41: the time that a ping's responder trusts instead of its wall clock: u64 ms since 1970
  * tag 0x53: the random start number of the process in an introduction: u64
  * tag 0x52: another process that claims to be the handshake's recipient: u8 length, address, u16 port
- * tag 0x46: the HLC timestamp since which a listing requests changes: u64
  * tag 0x4b: a state transfer source's closed timestamp, once for all pages in the message: u64 kept | u64 broken
  * tag 0x42: the introduced node's cluster was restored from a backup: no bytes
  * tag 0x47: the introduced node's features and zone: see {@link Announcement}
@@ -44,9 +43,11 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x44: the fingerprint of each response in the message, or zero if it is no state transfer page: u64 ...
  * tag 0x45: a promised key had no chosen record in the previous epoch: no bytes
  * </pre>
+ *
+ * {@link ListingFields} has the tags of range listings.
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint competitor, long since, ClosedTimestamp closedTimestamp, boolean isRestored,
+        @Nullable Endpoint competitor, ListingFields listing, ClosedTimestamp closedTimestamp, boolean isRestored,
         Announcement announcement, FeatureSet features, boolean isLongPage, List<Long> fingerprints,
         boolean wasAbsent) {
 
@@ -56,7 +57,6 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_AGREED = 0x41;
     private static final int TAG_START = 0x53;
     private static final int TAG_COMPETITOR = 0x52;
-    private static final int TAG_SINCE = 0x46;
     private static final int TAG_CLOSED_TIMESTAMP = 0x4b;
     private static final int TAG_RESTORED = 0x42;
     private static final int TAG_ANNOUNCEMENT = 0x47;
@@ -86,7 +86,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Blank(_, var supported) -> writeFeatures(supported, out);
             case OfferBootstrapRecord(_, var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case AlreadyBootstrapped(var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
-            case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
+            case ListKeys list -> ListingFields.write(list, out);
             case ListStateTransfer list when list.isLong() -> out.u8(TAG_LONG_PAGE).u16(0);
             case StateTransferPage page -> writePages(List.of(page), out);
             case SlotsListed(var replies) -> writePages(replies, out);
@@ -152,7 +152,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         Long agreedMillis = null;
         long start = 0;
         Endpoint competitor = null;
-        long since = 0;
+        ListingFields listing = new ListingFields();
         ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
         boolean isRestored = false;
         boolean isLongPage = false;
@@ -175,8 +175,6 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 agreedMillis = bytes.getLong();
             } else if (tag == TAG_START && length == Long.BYTES) {
                 start = bytes.getLong();
-            } else if (tag == TAG_SINCE && length == Long.BYTES) {
-                since = bytes.getLong();
             } else if (tag == TAG_CLOSED_TIMESTAMP && length == 2 * Long.BYTES) {
                 closedTimestamp = readClosedTimestamp(bytes);
             } else if (tag == TAG_COMPETITOR) {
@@ -187,13 +185,15 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 features = Announcement.features(bytes);
             } else if (tag == TAG_FINGERPRINTS) {
                 fingerprints = Stream.generate(bytes::getLong).limit(length / Long.BYTES).toList();
+            } else {
+                listing.read(tag, bytes.slice(bytes.position(), length));
             }
             wasAbsent |= tag == TAG_WAS_ABSENT && length == 0;
             isRestored |= tag == TAG_RESTORED && length == 0;
             isLongPage |= tag == TAG_LONG_PAGE && length == 0;
             bytes.position(end);
         }
-        return new OptionalFields(trace, cause, agreedMillis, start, competitor, since, closedTimestamp, isRestored,
+        return new OptionalFields(trace, cause, agreedMillis, start, competitor, listing, closedTimestamp, isRestored,
                 announcement, features, isLongPage, fingerprints, wasAbsent);
     }
 
@@ -223,8 +223,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case OfferBootstrapRecord(var coordinator, var bootstrapped) ->
                 new OfferBootstrapRecord(coordinator, bootstrapped.with(features));
             case AlreadyBootstrapped(var bootstrapped) -> new AlreadyBootstrapped(bootstrapped.with(features));
-            case ListKeys(var range, var limit, var expectedDigest, _) ->
-                new ListKeys(range, limit, expectedDigest, since);
+            case ListKeys list -> listing.complete(list);
             case ListStateTransfer(var transfer, var after, _) -> new ListStateTransfer(transfer, after, isLongPage);
             case StateTransferPage page -> completePage(page, 0);
             case SlotsListed(var replies) -> new SlotsListed(

@@ -15,8 +15,9 @@ import io.kadmos.dht.id.Key;
  * @param from the inclusive lower bound
  * @param delimiter terminates a folder name; empty for no folders
  * @param foldedFrom how many leading bytes of a key are not searched for the delimiter
+ * @param before the exclusive upper bound; null if only the prefix ends the range
  */
-public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom) {
+public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom, @Nullable Bytes before) {
 
     /** The longest position: the one directly after the longest key. */
     public static final int MAX_BYTES = Key.MAX_BYTES + 1;
@@ -26,11 +27,17 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
     /** Checks the bounds. */
     public KeyRange {
         boolean isBounded = prefix.length() <= Key.MAX_BYTES && from.length() <= MAX_BYTES
-                && delimiter.length() <= Key.MAX_BYTES && foldedFrom >= 0 && foldedFrom <= Key.MAX_BYTES;
+                && delimiter.length() <= Key.MAX_BYTES && foldedFrom >= 0 && foldedFrom <= Key.MAX_BYTES
+                && (before == null || before.length() <= Key.MAX_BYTES);
         if (!isBounded || endsWithNever(prefix) || endsWithNever(delimiter)) {
             throw new IllegalArgumentException(
                     "invalid key range: prefix=" + prefix + " from=" + from + " delimiter=" + delimiter);
         }
+    }
+
+    /** A range without an upper bound. */
+    public KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom) {
+        this(prefix, from, delimiter, foldedFrom, null);
     }
 
     /** The keys with a prefix, grouped into folders after the prefix unless the delimiter is empty. */
@@ -44,6 +51,16 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         Bytes last = utf8(keyOrFolder);
         Bytes folder = folder(last);
         return from(folder != null && folder.equals(last) ? afterPrefix(last) : justAfter(last));
+    }
+
+    /** This range with a key, which need not exist, as its upper bound. A folder has only its keys below the bound. */
+    public KeyRange before(String key) {
+        return before(utf8(key));
+    }
+
+    /** This range with a position as its upper bound. */
+    public KeyRange before(Bytes point) {
+        return new KeyRange(prefix, from, delimiter, foldedFrom, point);
     }
 
     /** The key or folder that directly precedes a position; the inverse of {@link #after}. */
@@ -60,7 +77,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
 
     /** The rest of this range, starting at a position. */
     public KeyRange from(Bytes point) {
-        return new KeyRange(prefix, max(from, point), delimiter, foldedFrom);
+        return new KeyRange(prefix, max(from, point), delimiter, foldedFrom, before);
     }
 
     /** The part of this range whose keys also start with another prefix, if any. Folders are unchanged. */
@@ -70,7 +87,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
             return Optional.of(this);
         }
         return beginsWith(other, prefix) && other.length() <= Key.MAX_BYTES
-                ? Optional.of(new KeyRange(other, max(from, other), delimiter, foldedFrom))
+                ? Optional.of(new KeyRange(other, max(from, other), delimiter, foldedFrom, before))
                 : Optional.empty();
     }
 
@@ -81,7 +98,8 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
 
     /** The first position after this range. */
     public Bytes end() {
-        return afterPrefix(prefix);
+        Bytes end = afterPrefix(prefix);
+        return before != null && compare(before, end) < 0 ? before : end;
     }
 
     /** Whether no key can lie in this range. */

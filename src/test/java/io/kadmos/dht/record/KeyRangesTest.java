@@ -24,6 +24,17 @@ class KeyRangesTest {
     }
 
     @Test
+    void anUpperBoundIsExclusiveAndHoldsInEveryPart() {
+        KeyRanges ranges = KeyRanges.of(KeyRange.of("", "").before("b1"), List.of("a", "b", "b2", "c")).after("a0");
+
+        assertThat(Stream.of("a0", "a1", "b", "b0z", "b1", "b10", "b2", "c")
+                .filter(key -> ranges.parts().stream().anyMatch(part -> isIn(part, key))))
+                .containsExactly("a1", "b", "b0z");
+        assertThat(USERS.before("v").end()).isEqualTo(USERS.end());
+        assertThat(USERS.before("users/").isEmpty()).isTrue();
+    }
+
+    @Test
     void aRangeContinuesAfterAllKeysOfAFolder() {
         KeyRange rest = USERS.after("users/4/");
         assertThat(Stream.of("users/4", "users/4/", "users/4/name", "users/40", "users/5/a")

@@ -91,8 +91,13 @@ public final class ListingClients {
         reported.merge(key, 1, Integer::sum);
         Machine through = serving.get(random.nextInt(serving.size()));
         KeyRange all = KeyRange.of("key-", "");
-        KeyRange range = random.nextInt(3) > 0 ? all : all.after(keys.get(random.nextInt(keys.size())).text());
+        KeyRange rest = random.nextInt(3) > 0 ? all : all.after(anyKey());
+        KeyRange range = random.nextInt(4) > 0 ? rest : rest.before(anyKey());
         through.node().ifPresent(node -> list(node, key, range));
+    }
+
+    private String anyKey() {
+        return keys.get(random.nextInt(keys.size())).text();
     }
 
     private void list(Node node, Key key, KeyRange range) {
@@ -133,7 +138,7 @@ public final class ListingClients {
 
     private static boolean isWithin(Key key, KeyRange range, RangePage page) {
         Bytes point = Bytes.wrap(key.utf8());
-        return KeyRange.compare(point, range.from()) >= 0
+        return KeyRange.compare(point, range.from()) >= 0 && KeyRange.compare(point, range.end()) < 0
                 && (page.next() == null || key.compareTo(Key.of(page.next())) <= 0);
     }
 

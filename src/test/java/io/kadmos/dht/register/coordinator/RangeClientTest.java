@@ -63,6 +63,16 @@ class RangeClientTest {
     }
 
     @Test
+    void enforcesTheUpperBoundWhenReplicasIgnoreIt() {
+        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/").before("b/5"))), 1, CALL, reported::add);
+
+        gateway.reply(new KeysListed(null, List.of(row("a", VALUE), row("b/5", VALUE), row("c", EXPIRED)),
+                KeyRange.justAfter(Key.of("c"))), A, B, C);
+
+        assertThat(reported).containsExactly(new RangePage(List.of(found("a")), null));
+    }
+
+    @Test
     void aPageEndsBeforeAKeyThatCannotBeRead() {
         list();
         gateway.reply(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B, C);

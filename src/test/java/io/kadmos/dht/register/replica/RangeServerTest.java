@@ -58,6 +58,15 @@ class RangeServerTest {
     }
 
     @Test
+    void aListingEndsAtTheUpperBound() {
+        buildIndex();
+        node.hold(KEY, trio.value(1));
+
+        assertThat(listed(new ListKeys(ALL.before(KEY.text()), 10, served.digest(), 0)).rows()).isEmpty();
+        assertThat(listed(new ListKeys(ALL.before(KEY.text() + "0"), 10, served.digest(), 0)).rows()).hasSize(1);
+    }
+
+    @Test
     void fourListingsReadAtOnceSomeWaitAndTheRestIsRefused() {
         buildIndex();
         for (int i = 0; i < 4; i++) {

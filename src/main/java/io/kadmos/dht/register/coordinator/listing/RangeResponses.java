@@ -153,11 +153,13 @@ final class RangeResponses {
     /** The first keys of the range that may have a value, up to a limit. A folder counts as one entry. */
     Merged merge(int most) {
         Bytes horizon = horizon();
+        // A node of 0.5.0 or older ignores the upper bound of the range.
+        Bytes end = horizon == null || KeyRange.compare(range.end(), horizon) < 0 ? range.end() : horizon;
         List<Candidate> found = new ArrayList<>();
         Bytes next = range.from();
         for (Key key : keys()) {
             Bytes point = Bytes.wrap(key.utf8());
-            if (horizon != null && KeyRange.compare(point, horizon) >= 0) {
+            if (KeyRange.compare(point, end) >= 0) {
                 break;
             }
             if (KeyRange.compare(point, next) < 0) {
