@@ -15,6 +15,7 @@ import io.kadmos.dht.message.Response.AlreadyBootstrapped;
 import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
+import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.message.Response.Pong;
 import io.kadmos.dht.message.Response.Promised;
 import io.kadmos.dht.message.Response.SlotsListed;
@@ -87,6 +88,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case OfferBootstrapRecord(_, var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case AlreadyBootstrapped(var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case ListKeys list -> ListingFields.write(list, out);
+            case KeysListed listed -> ListingFields.write(listed, out);
             case ListStateTransfer list when list.isLong() -> out.u8(TAG_LONG_PAGE).u16(0);
             case StateTransferPage page -> writePages(List.of(page), out);
             case SlotsListed(var replies) -> writePages(replies, out);
@@ -224,6 +226,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 new OfferBootstrapRecord(coordinator, bootstrapped.with(features));
             case AlreadyBootstrapped(var bootstrapped) -> new AlreadyBootstrapped(bootstrapped.with(features));
             case ListKeys list -> listing.complete(list);
+            case KeysListed listed -> listing.complete(listed);
             case ListStateTransfer(var transfer, var after, _) -> new ListStateTransfer(transfer, after, isLongPage);
             case StateTransferPage page -> completePage(page, 0);
             case SlotsListed(var replies) -> new SlotsListed(

@@ -234,8 +234,16 @@ public sealed interface Request extends Message {
      * @param limit the maximum number of keys with a value, counting each folder as one
      * @param expectedDigest the {@link SlotDigest#of digest} of the slots that the gateway expects the node to serve
      * @param since rows whose ballot has an earlier timestamp may be omitted (protocol.md R22); 0 for none
+     * @param wantsBodies whether one member of each slot should add the bodies of small values
      */
-    record ListKeys(KeyRange range, int limit, long expectedDigest, long since) implements Request {
+    record ListKeys(KeyRange range, int limit, long expectedDigest, long since, boolean wantsBodies)
+            implements
+                Request {
+
+        /** A request for no bodies. */
+        public ListKeys(KeyRange range, int limit, long expectedDigest, long since) {
+            this(range, limit, expectedDigest, since, false);
+        }
 
         /** Checks the bounds. */
         public ListKeys {

@@ -86,7 +86,7 @@ final class RequestCodec {
             case ForceRemoveDisks(var lost) -> out.list(lost, Writer::member);
             case ProbePath(var paddingBytes) -> out.padding(paddingBytes);
             case ListSlots(var requests) -> out.list(requests, new SubrequestCodec()::write);
-            case ListKeys(var range, var limit, var expectedDigest, _) ->
+            case ListKeys(var range, var limit, var expectedDigest, _, _) ->
                 out.bytes(range.prefix()).bytes(range.from()).bytes(range.delimiter()).u16(range.foldedFrom())
                         .u16(limit).u64(expectedDigest);
             case WatchKeys(var behind, var watched, var expectedDigest) ->

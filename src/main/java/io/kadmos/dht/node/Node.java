@@ -26,6 +26,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.ClusterUsage;
 import io.kadmos.dht.register.ListOutcome;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
@@ -192,7 +193,12 @@ public final class Node {
      * @param limit maximum number of entries, 1 to 1,000
      */
     public CompletableFuture<RangeOutcome> list(KeyRanges ranges, int limit, Call call) {
-        return operate(refusal -> refusal, (node, done) -> node.list(ranges, limit, call, done));
+        return list(ranges, limit, ListingDetail.METADATA, call);
+    }
+
+    /** Like {@link #list(KeyRanges, int, Call)}, optionally with small values. */
+    public CompletableFuture<RangeOutcome> list(KeyRanges ranges, int limit, ListingDetail detail, Call call) {
+        return operate(refusal -> refusal, (node, done) -> node.list(ranges, limit, detail, call, done));
     }
 
     /**

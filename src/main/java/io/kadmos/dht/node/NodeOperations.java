@@ -22,6 +22,7 @@ import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.ListOutcome;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.ReadOutcome;
@@ -103,8 +104,8 @@ final class NodeOperations {
         registers.list(slot, after, call, done);
     }
 
-    void list(KeyRanges asked, int limit, Call call, Consumer<RangeOutcome> done) {
-        ranges.list(asked, limit, call, done);
+    void list(KeyRanges asked, int limit, ListingDetail detail, Call call, Consumer<RangeOutcome> done) {
+        ranges.list(asked, limit, detail, call, done);
     }
 
     void watch(Subscription subscription) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
@@ -23,15 +24,29 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
 
     private static final int BYTES_OF_ENTRY = 512;
     private static final int BYTES_OF_CHARACTER = 4;
+    private static final int BYTES_OF_BODY = 128;
 
     /** Copies the entries. */
     public RangePage {
         entries = List.copyOf(entries);
     }
 
-    /** The approximate memory size of the page and of the response built from it. */
+    /** The approximate memory size of the page and of the response built from it, without the bodies. */
     public int footprintBytes() {
         return entries.stream().mapToInt(entry -> BYTES_OF_ENTRY + BYTES_OF_CHARACTER * entry.name().length()).sum();
+    }
+
+    /** The approximate memory size of the bodies; 0 if the page has none. */
+    public int bodyBytes() {
+        return entries.stream().mapToInt(entry -> entry instanceof Found found && found.body() != null
+                ? BYTES_OF_BODY + found.body().value().length()
+                : 0).sum();
+    }
+
+    /** This page with only the metadata of its keys. */
+    public RangePage withoutBodies() {
+        return new RangePage(
+                entries.stream().map(entry -> entry instanceof Found found ? found.with(null) : entry).toList(), next);
     }
 
     /** The entries that are keys. */
@@ -56,9 +71,15 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
      *
      * @param bytes the length of the value
      * @param expiresAt when the value expires; null if it does not
+     * @param body the value of this version; null unless it came with a listing of {@link ListingDetail#SMALL_VALUES}
      */
     public record Found(Key key, Version version, String contentType, int bytes,
-            @Nullable Instant expiresAt) implements Entry {
+            @Nullable Instant expiresAt, @Nullable Body body) implements Entry {
+
+        /** A key without its body. */
+        public Found(Key key, Version version, String contentType, int bytes, @Nullable Instant expiresAt) {
+            this(key, version, contentType, bytes, expiresAt, null);
+        }
 
         /** The key with the value of a record, which must have one. */
         public static Found of(Key key, Summary summary) {
@@ -79,6 +100,11 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
             Objects.requireNonNull(key);
             Objects.requireNonNull(version);
             Objects.requireNonNull(contentType);
+        }
+
+        /** This key with another body, or with none. */
+        public Found with(@Nullable Body value) {
+            return new Found(key, version, contentType, bytes, expiresAt, value);
         }
 
         @Override

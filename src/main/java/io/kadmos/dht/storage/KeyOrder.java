@@ -3,6 +3,7 @@ package io.kadmos.dht.storage;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRange;
@@ -50,8 +51,14 @@ public final class KeyOrder {
      */
     public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots,
             Consumer<Optional<KeyListing>> listed) {
+        list(range, limit, slots, _ -> false, listed);
+    }
+
+    /** As above, with the bodies of the small values in some slots, as far as they fit. */
+    public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies,
+            Consumer<Optional<KeyListing>> listed) {
         if (index.isComplete()) {
-            new RangeScan(disk, rows, range, new RangeScan.Choice(limit, slots), listed).start();
+            new RangeScan(disk, rows, range, new RangeScan.Choice(limit, slots, withBodies), listed).start();
         } else {
             listed.accept(Optional.empty());
         }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
@@ -46,8 +47,12 @@ final class RangeScan {
     private int reads;
     private int examined;
 
-    /** Selects at most {@code limit} values, among the keys for which {@code slots} returns a slot. */
-    record Choice(int limit, Function<Key, Optional<Slot>> slots) {}
+    /**
+     * Selects at most {@code limit} values, among the keys for which {@code slots} returns a slot.
+     *
+     * @param withBodies the slots whose small values are listed with their bodies
+     */
+    record Choice(int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies) {}
 
     /**
      * An index entry.
@@ -120,6 +125,7 @@ final class RangeScan {
     }
 
     private void describe(@Nullable Bytes until) {
-        new RowSummaries(disk, rows, found).read(until, listing -> listed.accept(Optional.of(listing)));
+        new RowSummaries(disk, rows, found, choice.withBodies()).read(until,
+                listing -> listed.accept(Optional.of(listing)));
     }
 }

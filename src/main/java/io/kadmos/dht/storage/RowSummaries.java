@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.RecordCodec;
+import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.Disk;
@@ -21,19 +24,27 @@ import io.kadmos.dht.storage.RangeScan.Found;
  */
 final class RowSummaries {
 
+    /**
+     * Bodies may fill a listing up to this size. The rest are left out. Ending the listing instead would waste the rows
+     * that every member has read after that point.
+     */
+    static final int MAX_BYTES_WITH_BODIES = 2 * RangeScan.MAX_BYTES;
+
     private final Disk disk;
     private final Rows rows;
     private final List<Found> found;
+    private final Predicate<Slot> withBodies;
     /** The summaries in the order of {@link #found}; null where the row no longer exists. */
     private final @Nullable KeyEntry[] entries;
     /** The indexes into {@link #found} of the rows that must be read from the disk. */
     private final List<Integer> unread = new ArrayList<>();
     private int open = 1;
 
-    RowSummaries(Disk disk, Rows rows, List<Found> found) {
+    RowSummaries(Disk disk, Rows rows, List<Found> found, Predicate<Slot> withBodies) {
         this.disk = disk;
         this.rows = rows;
         this.found = found;
+        this.withBodies = withBodies;
         this.entries = new KeyEntry[found.size()];
     }
 
@@ -70,10 +81,10 @@ final class RowSummaries {
             return false;
         }
         StoredRecord record = row.recordOrNull();
-        if (record != null || row.isCorrupt()) {
-            entries[place] = new KeyEntry(row.key(), record == null ? null : Summary.of(record));
+        if (record != null) {
+            entries[place] = entry(found.get(place), record);
         } else {
-            entries[place] = null;
+            entries[place] = row.isCorrupt() ? new KeyEntry(row.key(), null) : null;
         }
         open++;
         row.whenDurable(durable);
@@ -90,7 +101,15 @@ final class RowSummaries {
         if (stored.isEmpty()) {
             rows.load(row.slot(), row.key(), corrupt -> {}); // triggers the repair of the row
         }
-        return new KeyEntry(row.key(), stored.map(StoredRow::summary).orElse(null));
+        return stored.orElse(null) instanceof StoredRow.Inline(var record)
+                ? entry(row, record)
+                : new KeyEntry(row.key(), stored.map(StoredRow::summary).orElse(null));
+    }
+
+    private KeyEntry entry(Found row, StoredRecord record) {
+        boolean hasBody = !record.header().tombstone() && withBodies.test(row.slot())
+                && KeyEntry.isListable(record.body());
+        return new KeyEntry(row.key(), Summary.of(record), hasBody ? record.body() : null);
     }
 
     /** If the value for which the scan skipped a folder no longer exists, the listing ends at that value. */
@@ -102,9 +121,25 @@ final class RowSummaries {
                 listed.add(entry);
             }
             if (found.get(i).endsFolder() && (entry == null || !entry.mayHaveValue())) {
-                return new KeyListing(listed, KeyRange.justAfter(found.get(i).key()));
+                return new KeyListing(fitted(listed), KeyRange.justAfter(found.get(i).key()));
             }
         }
-        return new KeyListing(listed, until);
+        return new KeyListing(fitted(listed), until);
+    }
+
+    /** Removes the bodies that do not fit. */
+    private static List<KeyEntry> fitted(List<KeyEntry> listed) {
+        int bytes = 0;
+        for (KeyEntry entry : listed) {
+            bytes += entry.key().length() + (entry.summary() == null ? 0 : RecordCodec.size(entry.summary()));
+        }
+        for (int i = 0; i < listed.size(); i++) {
+            KeyEntry entry = listed.get(i);
+            bytes += entry.body() == null ? 0 : RecordCodec.size(entry.body());
+            if (bytes > MAX_BYTES_WITH_BODIES) {
+                listed.set(i, new KeyEntry(entry.key(), entry.summary()));
+            }
+        }
+        return listed;
     }
 }

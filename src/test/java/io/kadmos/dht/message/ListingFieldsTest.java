@@ -1,24 +1,60 @@
 package io.kadmos.dht.message;
 
+import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Summary;
 
 /** Each field follows the bytes that an older version reads, and has a tag that lets that version skip it. */
 class ListingFieldsTest {
 
     private static final KeyRange ALL = KeyRange.of("", "");
+    private static final Body BODY = new Body("t", Bytes.wrap(new byte[]{'a', 'b'}));
     private static final ListKeys PLAIN = new ListKeys(ALL, 10, 1, 0);
 
     @Test
     void appendsTheUpperBoundToTheRequest() {
         assertAppends(PLAIN, new ListKeys(ALL.before("ab"), 10, 1, 0), "75 0002 6162");
+    }
+
+    @Test
+    void appendsTheRequestForBodies() {
+        assertAppends(PLAIN, new ListKeys(ALL, 10, 1, 0, true), "76 0000");
+    }
+
+    @Test
+    void appendsEachBodyWithTheIndexOfItsRow() {
+        assertAppends(listed(null), listed(BODY), "62 000a 0001 01 74 00000002 6162");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"62 000a 0002 01 74 00000002 6162", "62 000a 0000 01 74 00000002 6162",
+            "62 0009 0001 01 74 00000001 61", "62 0001 00"})
+    void rejectsABodyThatDoesNotFitItsRow(String field) {
+        assertThat(decode(hex(listed(null)) + field.replace(" ", ""))).isInstanceOf(Decoded.Malformed.class);
+    }
+
+    /** A corrupt row and a value. */
+    private static KeysListed listed(@Nullable Body body) {
+        Summary summary = Summary.of(new StoredRecord(record(1, "").header(), BODY));
+        return new KeysListed(null, List.of(new KeyEntry(Key.of("a"), null), new KeyEntry(Key.of("b"), summary, body)),
+                null);
     }
 
     private static void assertAppends(Message plain, Message extended, String field) {

@@ -107,8 +107,10 @@ public final class RandomMessages {
                 new Request.ForceRemoveDisks(list(Request.MAX_BATCH, this::member)),
                 new Request.ProbePath(random.nextInt(1 << 16)),
                 new Request.ListSlots(subrequests()),
-                new Request.ListKeys(KeyRange.of(text(9), text(9)).from(bytes(size(KeyRange.MAX_BYTES))),
-                        1 + random.nextInt(Response.KeysListed.MAX_VALUES), random.nextLong(), reading()),
+                new Request.ListKeys(KeyRange.of(text(9), text(9)).from(bytes(size(KeyRange.MAX_BYTES)))
+                        .before(text(9)),
+                        1 + random.nextInt(Response.KeysListed.MAX_VALUES), random.nextLong(), reading(),
+                        random.nextBoolean()),
                 new Request.WatchKeys(new ChangePoint(random.nextLong(), random.nextLong()),
                         new KeyPrefixes(list(KeyPrefixes.MOST, () -> bytes(size(9)))), random.nextLong()));
     }
@@ -159,7 +161,7 @@ public final class RandomMessages {
                 new Response.DisksForceRemoved(),
                 new Response.PathProbed(random.nextInt(1 << 16)),
                 new Response.KeysListed(maybe(() -> list(500, this::where)),
-                        list(20, () -> new KeyEntry(key(), maybe(() -> Summary.of(stored())))),
+                        list(20, this::listedRow),
                         maybe(() -> bytes(size(KeyRange.MAX_BYTES)))),
                 new Response.KeysChanged(new KeyChanges(new ChangePoint(random.nextLong(), random.nextLong()),
                         random.nextBoolean(), reading(), maybe(() -> list(500, this::where)),
@@ -364,5 +366,12 @@ public final class RandomMessages {
         return new UsageReport(random.nextLong(), random.nextInt(4097),
                 list(5, () -> new PrefixUsage(random.nextLong(), random.nextLong(), random.nextLong())),
                 random.nextBoolean(), random.nextBoolean());
+    }
+
+    private KeyEntry listedRow() {
+        StoredRecord stored = stored();
+        return !stored.header().tombstone() && KeyEntry.isListable(stored.body()) && random.nextBoolean()
+                ? new KeyEntry(key(), Summary.of(stored), stored.body())
+                : new KeyEntry(key(), maybe(() -> Summary.of(stored)));
     }
 }

@@ -126,6 +126,23 @@ class KeyOrderTest {
         assertThat(bytes).isBetween(RangeScan.MAX_BYTES, RangeScan.MAX_BYTES + 100);
     }
 
+    @Test
+    void listsEveryKeyButOnlyTheSmallBodiesThatFit() {
+        store("a", 1, "x".repeat(KeyEntry.MAX_VALUE_BYTES + 1));
+        delete("b", 1);
+        IntStream.range(100, 300).forEach(i -> store("c" + i, 1, "x".repeat(KeyEntry.MAX_VALUE_BYTES)));
+        AtomicReference<Optional<KeyListing>> listed = new AtomicReference<>();
+
+        rows.keyOrder().list(ALL, 1_000, KeyOrderTest::slot, _ -> true, listed::set);
+
+        List<KeyEntry> all = listed.get().orElseThrow().rows();
+        assertThat(all).hasSize(202);
+        assertThat(all.subList(0, 2)).allMatch(row -> row.body() == null);
+        assertThat(all.stream().filter(row -> row.body() != null).count() * KeyEntry.MAX_VALUE_BYTES)
+                .isBetween(RowSummaries.MAX_BYTES_WITH_BODIES * 9L / 10, (long) RowSummaries.MAX_BYTES_WITH_BODIES);
+        assertThat(list(ALL, 1_000).rows()).allMatch(row -> row.body() == null);
+    }
+
     /** A long scan must not keep the node from doing other work. */
     @Test
     void aSearchAmongKeysThatAreNotWantedEndsAfterAWhileAndCanContinue() {

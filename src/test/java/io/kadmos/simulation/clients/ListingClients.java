@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Entry;
@@ -35,6 +36,7 @@ import io.kadmos.simulation.runtime.World;
 /**
  * Clients that list the keys of other clients through arbitrary nodes. Whether a page includes a key must match what a
  * read of the key could have returned at that time (protocol.md R21), so the result is added to the history as a read.
+ * Most of them request small values, which must be those of the listed versions.
  */
 public final class ListingClients {
 
@@ -47,6 +49,7 @@ public final class ListingClients {
     private final World world;
     private final Cluster cluster;
     private final History history;
+    private final Values values;
     private final List<Key> keys;
     private final RandomGenerator random;
     private final boolean isActive;
@@ -57,6 +60,7 @@ public final class ListingClients {
         this.world = world;
         this.cluster = cluster;
         this.history = workload.history();
+        this.values = workload.values();
         this.keys = workload.keys().stream().sorted().toList();
         this.random = new SplittableRandom(options.seed() ^ 0x70616765L);
         this.isActive = random.nextInt(4) == 0;
@@ -104,7 +108,8 @@ public final class ListingClients {
         Ongoing attempt = history.begin(history.nextNumber(), key, new Attempt.Action.Get());
         var _ = node.time().thenAccept(time -> time.instant().ifPresent(_ -> attempt.knowsTime()));
         int limit = 1 + random.nextInt(MAX_LIMIT);
-        var _ = node.list(new KeyRanges(List.of(range)), limit, Call.within(TIMEOUT))
+        ListingDetail detail = random.nextInt(4) > 0 ? ListingDetail.SMALL_VALUES : ListingDetail.METADATA;
+        var _ = node.list(new KeyRanges(List.of(range)), limit, detail, Call.within(TIMEOUT))
                 .whenComplete((outcome, thrown) -> {
                     if (thrown != null) {
                         world.bug("listing", thrown);
@@ -121,6 +126,7 @@ public final class ListingClients {
         }
         history.count("Page");
         check(range, limit, page);
+        page.keys().forEach(this::checkBody);
         Optional<Found> found = page.entries().stream().map(Found.class::cast).filter(each -> each.key().equals(key))
                 .findAny();
         return found.map(value -> found(key, value)).orElseGet(() -> isWithin(key, range, page)
@@ -134,6 +140,17 @@ public final class ListingClients {
             world.findings().add(key, "is listed with a value that no attempt wrote: " + value);
         }
         return new Outcome.Found(writer.orElse(RegisterState.ABSENT), value.version());
+    }
+
+    private void checkBody(Found found) {
+        Body body = found.body();
+        if (body == null) {
+            return;
+        }
+        history.count("ListedValue");
+        if (!body.contentType().equals(found.contentType()) || values.writerOf(body).isEmpty()) {
+            world.findings().add(found.key(), "is listed with a body that is not that of its version: " + found);
+        }
     }
 
     private static boolean isWithin(Key key, KeyRange range, RangePage page) {

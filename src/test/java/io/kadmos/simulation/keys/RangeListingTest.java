@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangeOutcome;
@@ -48,6 +49,20 @@ class RangeListingTest {
         assertThat(names(second)).isEqualTo(keys.subList(30, 50));
         assertThat(second.next()).isNull();
         assertThat(second.entries()).allSatisfy(entry -> assertThat(((Found) entry).bytes()).isEqualTo(7));
+    }
+
+    @Test
+    void carriesEverySmallValueIfAskedTo() {
+        List<String> keys = IntStream.range(100, 150).mapToObj(i -> "users/" + i).toList();
+        keys.forEach(key -> cluster.put(0, key, "value of " + key));
+        cluster.pass(Duration.ofSeconds(1));
+
+        RangePage page = (RangePage) cluster.join(cluster.machine(1).node().orElseThrow()
+                .list(new KeyRanges(List.of(ALL)), 100, ListingDetail.SMALL_VALUES, Call.within(Scenario.TIMEOUT)));
+
+        assertThat(page.keys()).map(Found::body)
+                .isEqualTo(keys.stream().map(key -> Scenario.body("value of " + key)).toList());
+        assertThat(((RangePage) list(1, ALL, 100)).bodyBytes()).isZero();
     }
 
     @Test

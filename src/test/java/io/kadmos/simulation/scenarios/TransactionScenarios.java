@@ -20,6 +20,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.RangeOutcome;
@@ -148,6 +149,22 @@ public final class TransactionScenarios {
             if (listed instanceof RangePage page && page.entries().stream()
                     .anyMatch(entry -> entry instanceof RangePage.Found found && found.version().equals(old))) {
                 tale.script.contradict("a listing has the version before a committed transaction");
+            }
+        });
+    }
+
+    /** A client lists the key with its value. */
+    public static Ending valuesUnderALock(long seed) {
+        return run(seed, tale -> {
+            tale.script.put(0, "old");
+            tale.commitAndCrash();
+            tale.script.boot(0);
+            tale.script.untilReady();
+            RangeOutcome listed = tale.script.reply(tale.node(1).list(new KeyRanges(List.of(KeyRange.of("", ""))), 10,
+                    ListingDetail.SMALL_VALUES, Call.within(Scenario.TIMEOUT)));
+            if (listed instanceof RangePage page
+                    && page.keys().stream().anyMatch(found -> Scenario.body("old").equals(found.body()))) {
+                tale.script.contradict("a listing has the value before a committed transaction");
             }
         });
     }

@@ -7,6 +7,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.RangeOutcome;
@@ -50,13 +51,13 @@ public final class RangeClient {
     }
 
     /** Lists the first keys and folders of some ranges, up to a limit. */
-    public void list(KeyRanges ranges, int limit, Call call, Consumer<RangeOutcome> done) {
+    public void list(KeyRanges ranges, int limit, ListingDetail detail, Call call, Consumer<RangeOutcome> done) {
         if (context.gateway().table().roster().duties().isEmpty()) {
             done.accept(new NotApplied(Reason.NO_CONFIGURATION));
             return;
         }
         Deadline deadline = Deadline.of(call, context.gateway().loop());
-        permits.acquire(deadline, () -> new RangeRun(context, ranges, limit, deadline, outcome -> {
+        permits.acquire(deadline, () -> new RangeRun(context, ranges, limit, detail, deadline, outcome -> {
             permits.release();
             done.accept(outcome);
         }).start(), () -> done.accept(new NotApplied(Reason.OVERLOADED)));

@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
@@ -61,13 +64,20 @@ public final class RangeServer {
     private void run(ListKeys request, Consumer<Response> reply) {
         OpenSlots served = table.open();
         rows.keyOrder().list(request.range(), request.limit(),
-                key -> Optional.of(table.slotOf(key)).filter(served::contains), listed -> {
+                key -> Optional.of(table.slotOf(key)).filter(served::contains),
+                slot -> request.wantsBodies() && sendsBodiesOf(slot), listed -> {
                     next();
                     reply.accept(listed.map(listing -> reply(request, served, listing))
                             .orElseGet(() -> rows.keyOrder().built() < 1
                                     ? new Response.NotActive()
                                     : new Response.Busy()));
                 });
+    }
+
+    /** One member of each slot sends the bodies. Its position varies, so that the nodes send equal shares. */
+    private boolean sendsBodiesOf(Slot slot) {
+        List<Member> members = table.configuration(slot).map(Configuration::members).orElse(List.of());
+        return !members.isEmpty() && members.get(slot.index() % members.size()).equals(table.self());
     }
 
     private void next() {

@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.coordinator;
 
+import static io.kadmos.dht.register.ListingDetail.METADATA;
+import static io.kadmos.dht.register.ListingDetail.SMALL_VALUES;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.EXPIRED;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.PAUSE;
@@ -64,12 +66,35 @@ class RangeClientTest {
 
     @Test
     void enforcesTheUpperBoundWhenReplicasIgnoreIt() {
-        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/").before("b/5"))), 1, CALL, reported::add);
+        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/").before("b/5"))), 1, METADATA, CALL,
+                reported::add);
 
         gateway.reply(new KeysListed(null, List.of(row("a", VALUE), row("b/5", VALUE), row("c", EXPIRED)),
                 KeyRange.justAfter(Key.of("c"))), A, B, C);
 
         assertThat(reported).containsExactly(new RangePage(List.of(found("a")), null));
+    }
+
+    @Test
+    void returnsABodyOnlyIfItsBallotIsTheProvedOne() {
+        StoredRecord newer = record(2, "w");
+        gateway.ranges.list(new KeyRanges(List.of(ALL)), 100, SMALL_VALUES, CALL, reported::add);
+
+        gateway.reply(listed(withBody("a", VALUE), withBody("b", VALUE)), A);
+        gateway.reply(listed(row("a", VALUE), row("b", newer)), B, C);
+
+        assertThat(reported).containsExactly(new RangePage(List.of(found("a").with(VALUE.body()),
+                RangePage.Found.of(Key.of("b"), Summary.of(newer))), null));
+    }
+
+    @Test
+    void readsAnExpiredKeyAlthoughItsBodyWasSent() {
+        gateway.ranges.list(new KeyRanges(List.of(ALL)), 100, SMALL_VALUES, CALL, reported::add);
+
+        gateway.reply(listed(withBody("a", EXPIRED)), A, B, C);
+        gateway.reply(current(held(VALUE)), A, B);
+
+        assertThat(reported).containsExactly(new RangePage(List.of(found("a").with(VALUE.body())), null));
     }
 
     @Test
@@ -104,7 +129,7 @@ class RangeClientTest {
     void listingsForWhichThereIsNoMemoryWaitUntilTheirDeadlines() {
         list();
         list();
-        gateway.ranges.list(new KeyRanges(List.of(ALL)), 1, Call.within(PAUSE), reported::add);
+        gateway.ranges.list(new KeyRanges(List.of(ALL)), 1, METADATA, Call.within(PAUSE), reported::add);
         gateway.ranges.changes(ALL, 1, Call.within(PAUSE), reported::add);
         gateway.pass(PAUSE);
         assertThat(reported).containsExactly(new NotApplied(Reason.OVERLOADED), Optional.empty());
@@ -128,12 +153,16 @@ class RangeClientTest {
     }
 
     private void list() {
-        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, CALL, reported::add);
+        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, METADATA, CALL, reported::add);
     }
 
     /** All members list one row, and report nothing about the rest of the range. */
     private void allListOnly(KeyEntry only) {
         gateway.reply(new KeysListed(null, List.of(only), KeyRange.justAfter(only.key())), A, B, C);
+    }
+
+    private static KeyEntry withBody(String key, StoredRecord stored) {
+        return new KeyEntry(Key.of(key), Summary.of(stored), stored.body());
     }
 
     private static RangePage.Found found(String key) {

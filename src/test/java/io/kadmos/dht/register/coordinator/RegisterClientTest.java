@@ -32,6 +32,7 @@ import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.Read;
@@ -53,7 +54,8 @@ class RegisterClientTest {
             unformed.registers.read(KEY, CALL, reported::add);
             unformed.registers.readLocal(KEY, CALL, reported::add);
             unformed.registers.list(new Slot(0), null, CALL, reported::add);
-            unformed.ranges.list(new KeyRanges(List.of(KeyRange.of("", ""))), 1, CALL, reported::add);
+            unformed.ranges.list(new KeyRanges(List.of(KeyRange.of("", ""))), 1, ListingDetail.METADATA, CALL,
+                    reported::add);
         }
         assertThat(reported).hasSize(4 * 200).containsOnly(new NotApplied(Reason.NO_CONFIGURATION));
     }

@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.Subscriber;
 import io.kadmos.dht.register.coordinator.listing.KeysToRead.Resolution;
 import io.kadmos.dht.register.coordinator.listing.ListedKey.Verdict;
@@ -43,11 +44,12 @@ public final class KeyChangesRun {
 
     /** Starts the run, which reports its outcome once. */
     public void start() {
-        new RangeSurvey(context, range, PAGE, since, deadline).start(heard -> heard.ifPresentOrElse(replies -> {
-            Merged merged = replies.merge(PAGE);
-            new KeysToRead(context, deadline, reads -> deliver(merged, reads))
-                    .read(merged.toRead(context.gateway().trustedTime()));
-        }, () -> done.accept(Optional.empty())));
+        new RangeSurvey(context, range, PAGE, since, ListingDetail.METADATA, deadline)
+                .start(heard -> heard.ifPresentOrElse(replies -> {
+                    Merged merged = replies.merge(PAGE);
+                    new KeysToRead(context, ListingDetail.METADATA, deadline, reads -> deliver(merged, reads))
+                            .read(merged.toRead(context.gateway().trustedTime()));
+                }, () -> done.accept(Optional.empty())));
     }
 
     private void deliver(Merged merged, Map<Key, Resolution> reads) {

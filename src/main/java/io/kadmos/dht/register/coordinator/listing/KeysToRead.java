@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
@@ -15,7 +17,7 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 
 /**
- * Reads the keys that a listing cannot decide, a few at a time, and keeps only the metadata that the listing returns.
+ * Reads the keys that a listing cannot decide, a few at a time, and keeps only what the listing returns.
  * It calls its listener once. Event loop only.
  */
 final class KeysToRead {
@@ -24,6 +26,7 @@ final class KeysToRead {
     private static final int AT_ONCE = 32;
 
     private final RangeContext context;
+    private final ListingDetail detail;
     private final Deadline deadline;
     private final Consumer<Map<Key, Resolution>> done;
     private final Map<Key, Resolution> replies = new HashMap<>();
@@ -39,8 +42,9 @@ final class KeysToRead {
         record Unknown(NotApplied.Reason reason) implements Resolution {}
     }
 
-    KeysToRead(RangeContext context, Deadline deadline, Consumer<Map<Key, Resolution>> done) {
+    KeysToRead(RangeContext context, ListingDetail detail, Deadline deadline, Consumer<Map<Key, Resolution>> done) {
         this.context = context;
+        this.detail = detail;
         this.deadline = deadline;
         this.done = done;
     }
@@ -71,10 +75,15 @@ final class KeysToRead {
         }
     }
 
-    private static Resolution reply(Key key, ReadOutcome outcome) {
+    private Resolution reply(Key key, ReadOutcome outcome) {
         return switch (outcome) {
             case NotApplied(var reason) -> new Resolution.Unknown(reason);
-            case Read(var value) -> new Resolution.Known(value.map(held -> Found.of(key, held)));
+            case Read(var value) -> new Resolution.Known(value.map(held -> found(key, held)));
         };
+    }
+
+    private Found found(Key key, Read.Value value) {
+        boolean keepsBody = detail == ListingDetail.SMALL_VALUES && KeyEntry.isListable(value.body());
+        return Found.of(key, value).with(keepsBody ? value.body() : null);
     }
 }

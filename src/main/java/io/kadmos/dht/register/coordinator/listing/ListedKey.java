@@ -76,7 +76,8 @@ final class ListedKey {
         return row.map(summary -> summary.header().accepted()).orElse(floor);
     }
 
-    private static Verdict verdict(Optional<Summary> row) {
+    /** The verdict for a row that is known to be the state of its key. */
+    static Verdict verdict(Optional<Summary> row) {
         return row.filter(Summary::hasValue).<Verdict>map(Verdict.Value::new)
                 .orElseGet(() -> new Verdict.Nothing(
                         row.filter(tombstone -> tombstone.header().version().isOfExpiry()).isPresent()));

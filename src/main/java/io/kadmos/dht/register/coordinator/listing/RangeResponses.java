@@ -2,7 +2,6 @@ package io.kadmos.dht.register.coordinator.listing;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -17,6 +16,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.KeyEntry;
@@ -49,7 +49,7 @@ final class RangeResponses {
     /** By node, latest response first. */
     private final Map<Id, Deque<ReplicaPage>> replies = new LinkedHashMap<>();
 
-    private record ReplicaPage(Map<Slot, Integer> epochs, List<KeyEntry> rows, @Nullable Bytes until) {
+    record ReplicaPage(Map<Slot, Integer> epochs, List<KeyEntry> rows, @Nullable Bytes until) {
 
         private @Nullable KeyEntry row(Key key) {
             int index = Collections.binarySearch(rows, new KeyEntry(key, null), BY_KEY);
@@ -62,18 +62,27 @@ final class RangeResponses {
         }
     }
 
+    /** A row, and the response that has it. */
+    record Copy(KeyEntry row, ReplicaPage page) {
+
+        private Key key() {
+            return row.key();
+        }
+    }
+
     /**
      * A key that has or may have a value.
      *
+     * @param body the body of the record that the verdict names; null if no member sent it
      * @param folder the folder under which it is listed; null if there is none
      * @param endsFolder whether a node omitted the remaining keys of the folder
      */
-    record Candidate(Key key, Verdict verdict, @Nullable Bytes folder, boolean endsFolder) {
+    record Candidate(Key key, Verdict verdict, @Nullable Body body, @Nullable Bytes folder, boolean endsFolder) {
 
         /** The value, if the verdict says that there is one. */
         Optional<Found> found() {
             return verdict instanceof Verdict.Value(Summary summary)
-                    ? Optional.of(Found.of(key, summary))
+                    ? Optional.of(Found.of(key, summary).with(body))
                     : Optional.empty();
         }
     }
@@ -157,7 +166,9 @@ final class RangeResponses {
         Bytes end = horizon == null || KeyRange.compare(range.end(), horizon) < 0 ? range.end() : horizon;
         List<Candidate> found = new ArrayList<>();
         Bytes next = range.from();
-        for (Key key : keys()) {
+        boolean hasOnePagePerNode = replies.values().stream().allMatch(ofNode -> ofNode.size() == 1);
+        for (List<Copy> copies : copiesByKey()) {
+            Key key = copies.getFirst().key();
             Bytes point = Bytes.wrap(key.utf8());
             if (KeyRange.compare(point, end) >= 0) {
                 break;
@@ -165,7 +176,7 @@ final class RangeResponses {
             if (KeyRange.compare(point, next) < 0) {
                 continue; // already evaluated, or in a folder that is already listed
             }
-            Candidate candidate = judge(key);
+            Candidate candidate = judge(copies, hasOnePagePerNode);
             boolean isNothing = !reportsGone && candidate.verdict() instanceof Verdict.Nothing;
             if (!isNothing && found.size() == most) {
                 return new Merged(found, next);
@@ -183,13 +194,51 @@ final class RangeResponses {
         return new Merged(found, horizon);
     }
 
-    private Candidate judge(Key key) {
+    private Candidate judge(List<Copy> copies, boolean areOfDistinctNodes) {
+        Key key = copies.getFirst().key();
         Slot slot = table.slotOf(key);
+        Configuration configuration = table.configuration(slot).orElse(null);
+        Summary first = copies.getFirst().row().summary();
+        Verdict verdict;
+        if (configuration == null) {
+            verdict = new Verdict.Open();
+        } else if (first != null && areOfDistinctNodes && isUnlocked(first)
+                && isSameEverywhere(first, copies, slot, configuration)) {
+            verdict = ListedKey.verdict(Optional.of(first));
+        } else {
+            verdict = ListedKey.judge(configuration, reported(key, slot, configuration));
+        }
         Bytes folder = range.folder(key);
-        Verdict verdict = table.configuration(slot)
-                .map(configuration -> ListedKey.judge(configuration, reported(key, slot, configuration)))
-                .orElseGet(Verdict.Open::new);
-        return new Candidate(key, verdict, folder, folder != null && isValueSomewhere(key));
+        return new Candidate(key, verdict, verdict instanceof Verdict.Value(var proved) ? bodyOf(proved, copies) : null,
+                folder, folder != null && copies.stream().anyMatch(copy -> copy.row().mayHaveValue()));
+    }
+
+    /** Whether all members hold this record. That is the usual case, which {@link ListedKey} finds at a higher cost. */
+    private static boolean isSameEverywhere(Summary summary, List<Copy> copies, Slot slot,
+            Configuration configuration) {
+        for (Copy copy : copies) {
+            if (!summary.equals(copy.row().summary()) || !copy.page().serves(slot, configuration.epoch())) {
+                return false;
+            }
+        }
+        return copies.size() == configuration.members().size();
+    }
+
+    /** Under a lock, the record has the old value, although the transaction may have committed. */
+    private static boolean isUnlocked(Summary summary) {
+        return summary.header().lock() == null;
+    }
+
+    /** The member that sends bodies may be behind or ahead of the others. Only the ballot identifies a record. */
+    private static @Nullable Body bodyOf(Summary proved, List<Copy> copies) {
+        for (Copy copy : copies) {
+            KeyEntry row = copy.row();
+            if (row.body() != null && row.summary() != null
+                    && row.summary().header().accepted().equals(proved.header().accepted())) {
+                return row.body();
+            }
+        }
+        return null;
     }
 
     private Map<Member, Optional<Summary>> reported(Key key, Slot slot, Configuration configuration) {
@@ -205,38 +254,21 @@ final class RangeResponses {
         return reported;
     }
 
-    private boolean isValueSomewhere(Key key) {
-        return replies.values().stream().flatMap(Deque::stream).map(reply -> reply.row(key))
-                .anyMatch(row -> row != null && row.mayHaveValue());
-    }
-
-    /** The keys to evaluate, in order. Each response is already sorted, so sorting merges them. */
-    private List<Key> keys() {
-        List<KeyEntry> rows = new ArrayList<>();
-        replies.values().forEach(ofNode -> ofNode.forEach(reply -> rows.addAll(reply.rows())));
-        rows.sort(BY_KEY);
-        Collection<Duty> duties = table.roster().duties();
-        boolean hasOnePageOfEachMember = duties.stream().allMatch(this::isDone)
-                && replies.values().stream().mapToInt(Deque::size).sum() == replies.size()
-                && replies.size() == duties.size();
-        List<Key> keys = new ArrayList<>();
+    /** The rows of each key, in key order. Each response is already sorted, so sorting merges them. */
+    private List<List<Copy>> copiesByKey() {
+        List<Copy> copies = new ArrayList<>();
+        replies.values().forEach(
+                ofNode -> ofNode.forEach(reply -> reply.rows().forEach(row -> copies.add(new Copy(row, reply)))));
+        copies.sort((one, other) -> one.key().compareTo(other.key()));
+        List<List<Copy>> byKey = new ArrayList<>();
         int first = 0;
-        for (int end = 1; end <= rows.size(); end++) {
-            if (end == rows.size() || !rows.get(end).key().equals(rows.get(first).key())) {
-                if (reportsGone || !hasOnePageOfEachMember || !isDeletedEverywhere(rows.subList(first, end))) {
-                    keys.add(rows.get(first).key());
-                }
+        for (int end = 1; end <= copies.size(); end++) {
+            if (end == copies.size() || !copies.get(end).key().equals(copies.get(first).key())) {
+                byKey.add(copies.subList(first, end));
                 first = end;
             }
         }
-        return keys;
-    }
-
-    /** Whether all members hold the same tombstone, for which {@link ListedKey} would find nothing at a higher cost. */
-    private boolean isDeletedEverywhere(List<KeyEntry> copies) {
-        KeyEntry first = copies.getFirst();
-        return !first.mayHaveValue() && Collections.frequency(copies, first) == table
-                .configuration(table.slotOf(first.key())).map(slot -> slot.members().size()).orElse(0);
+        return byKey;
     }
 
     /** The point after which some response has no information; null if all reach the end of the range. */

@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.RangeOutcome;
@@ -35,16 +36,19 @@ public final class RangeRun {
     private final RangeContext context;
     private final KeyRanges asked;
     private final int limit;
+    private final ListingDetail detail;
     private final Deadline deadline;
     private final Consumer<RangeOutcome> done;
     private final List<Entry> entries = new ArrayList<>();
     private KeyRanges left;
     private int surveys;
 
-    public RangeRun(RangeContext context, KeyRanges asked, int limit, Deadline deadline, Consumer<RangeOutcome> done) {
+    public RangeRun(RangeContext context, KeyRanges asked, int limit, ListingDetail detail, Deadline deadline,
+            Consumer<RangeOutcome> done) {
         this.context = context;
         this.asked = asked;
         this.limit = limit;
+        this.detail = detail;
         this.deadline = deadline;
         this.done = done;
         this.left = asked;
@@ -58,10 +62,10 @@ public final class RangeRun {
         }
         surveys++;
         int most = limit - entries.size();
-        RangeSurvey survey = new RangeSurvey(context, left.first(), most, 0, deadline);
+        RangeSurvey survey = new RangeSurvey(context, left.first(), most, 0, detail, deadline);
         survey.start(heard -> heard.ifPresentOrElse(replies -> {
             Merged merged = replies.merge(most);
-            new KeysToRead(context, deadline, reads -> addMerged(merged, reads))
+            new KeysToRead(context, detail, deadline, reads -> addMerged(merged, reads))
                     .read(merged.toRead(context.gateway().trustedTime()));
         }, () -> end(survey.obstacle())));
     }

@@ -11,6 +11,7 @@ import io.kadmos.dht.message.Response.NotActive;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.coordinator.round.Backoff;
 import io.kadmos.dht.register.coordinator.round.Deadline;
@@ -41,6 +42,8 @@ final class RangeSurvey {
     private final Deadline deadline;
     private final RangeResponses replies;
     private final Backoff backoff;
+    /** Only the first round requests bodies, since their size may be why it did not end in time. */
+    private boolean wantsBodies;
     private Reason obstacle = Reason.NO_QUORUM;
 
     /**
@@ -49,12 +52,14 @@ final class RangeSurvey {
      * @param since selects keys that changed since this HLC timestamp, including deleted ones; 0 selects all keys with
      *     a value
      */
-    RangeSurvey(RangeContext context, KeyRange range, int most, long since, Deadline deadline) {
+    RangeSurvey(RangeContext context, KeyRange range, int most, long since, ListingDetail detail,
+            Deadline deadline) {
         this.context = context;
         this.gateway = context.gateway();
         this.range = range;
         this.most = most;
         this.since = since;
+        this.wantsBodies = detail == ListingDetail.SMALL_VALUES;
         this.deadline = deadline;
         this.replies = new RangeResponses(gateway.table(), range, since > 0);
         this.backoff = new Backoff(gateway.random());
@@ -92,6 +97,7 @@ final class RangeSurvey {
         }
         List<Duty> asked = gateway.table().roster().duties().stream()
                 .filter(duty -> missing.stream().anyMatch(duty.epochs()::containsKey)).toList();
+        wantsBodies = false;
         new Round(asked, stillMissing -> ended(stillMissing, heard)).start();
     }
 
@@ -160,6 +166,6 @@ final class RangeSurvey {
         int wanted = most + 1;
         double share = (double) wanted * duty.epochs().size() / gateway.table().space().count();
         int asked = range.isFolded() ? wanted : (int) Math.ceil(share + DEVIATIONS * Math.sqrt(share));
-        return new ListKeys(range, Math.min(asked, wanted), duty.digest(), since);
+        return new ListKeys(range, Math.min(asked, wanted), duty.digest(), since, wantsBodies);
     }
 }

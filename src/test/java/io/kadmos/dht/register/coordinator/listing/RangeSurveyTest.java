@@ -24,6 +24,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.coordinator.ScriptedGateway;
 
 class RangeSurveyTest {
@@ -102,7 +103,8 @@ class RangeSurveyTest {
 
     private void survey(String delimiter) {
         RangeContext context = new RangeContext(gateway.context, (_, _, _) -> {}, gateway.compared::add);
-        new RangeSurvey(context, KeyRange.of("", delimiter), 1_000, 0, gateway.deadline()).start(reported::add);
+        new RangeSurvey(context, KeyRange.of("", delimiter), 1_000, 0, ListingDetail.SMALL_VALUES,
+                gateway.deadline()).start(reported::add);
     }
 
     private void giveASlotToTheOutsider() {
