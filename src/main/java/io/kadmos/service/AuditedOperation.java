@@ -44,6 +44,11 @@ record AuditedOperation(Requester requester, Action action, Key key, String name
         return reporting(begin(turn, read), found -> report(new KeyAudit.Found(found.map(Read.Value::version))));
     }
 
+    /** A read whose value has already arrived. */
+    void read(Read.Value value) {
+        report(authorized(() -> new KeyAudit.Found(Optional.of(value.version()))));
+    }
+
     private <T> PendingOperation<T> begin(CompletableFuture<?> turn, Supplier<PendingOperation<T>> start) {
         return authorized(
                 () -> turn.state() == Future.State.SUCCESS ? start.get() : PendingOperation.after(turn, () -> {

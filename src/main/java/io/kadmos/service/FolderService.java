@@ -12,6 +12,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Written;
@@ -61,7 +62,8 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
     /** Whether a folder has a key that the principal may read, other than its marker. */
     public boolean hasMembers(Requester requester, Key folder) {
         for (String after = folder.text(); after != null;) {
-            try (Reserved<RangePage> page = values.list(requester, KeyRange.of(folder.text(), "").after(after), 1)) {
+            try (Reserved<RangePage> page = values.list(requester, KeyRange.of(folder.text(), "").after(after), 1,
+ ListingDetail.METADATA)) {
                 if (!page.get().entries().isEmpty()) {
                     return true;
                 }

@@ -12,6 +12,7 @@ import java.util.stream.Gatherers;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Found;
@@ -109,7 +110,7 @@ final class FolderWalk {
     private void forEachPage(Key folder, Predicate<List<Found>> action) {
         for (String after = folder.text(); after != null;) {
             KeyRange rest = KeyRange.of(folder.text(), "").after(after);
-            try (Reserved<RangePage> page = retried(() -> values.list(requester, rest, PAGE))) {
+            try (Reserved<RangePage> page = retried(() -> values.list(requester, rest, PAGE, ListingDetail.METADATA))) {
                 after = action.test(page.get().entries().stream().map(Found.class::cast).toList())
                         ? page.get().next()
                         : null;

@@ -15,6 +15,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
@@ -148,6 +149,17 @@ public final class KeyValueService {
                 () -> policies.beginRead(requester, key, allowedNext));
     }
 
+    /** Treats a value that came with a listing as read by the client. @throws Problem if it may not read the key */
+    public void readListed(Requester requester, Key key, Read.Value value) {
+        new AuditedOperation(requester, Action.READ, key).read(value);
+        policies.wasRead(key, Optional.of(value));
+    }
+
+    /** Reserves memory for the bodies of a page whose own reservation is about to end, or drops them. */
+    public Reserved<RangePage> holdBodies(RangePage page) {
+        return store.holdBodies(page);
+    }
+
     /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */
     public Optional<String> historyOf(Key key) {
         return policies.historyOf(key);
@@ -158,7 +170,7 @@ public final class KeyValueService {
      *
      * @throws Problem if the principal has lost a part of the range, because its listing would then seem complete
      */
-    public Reserved<RangePage> list(Requester requester, KeyRange range, int limit) {
+    public Reserved<RangePage> list(Requester requester, KeyRange range, int limit, ListingDetail detail) {
         List<String> readable = requester.principal().readable();
         List<String> lost = requester.principal().readableAtStart().stream()
                 .filter(prefix -> readable.stream().noneMatch(prefix::startsWith)).toList();
@@ -166,17 +178,17 @@ public final class KeyValueService {
                 .anyMatch(part -> !KeyRanges.of(part, readable).parts().equals(List.of(part)))) {
             throw Principal.forbidden("the token has lost the read permission for keys of this listing");
         }
-        return store.list(requester, KeyRanges.of(range, readable), limit);
+        return store.list(requester, KeyRanges.of(range, readable), limit, detail);
     }
 
     /** Lists one page of ranges. @throws Problem unless the principal may read all their keys */
-    public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit) {
+    public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit, ListingDetail detail) {
         List<String> readable = requester.principal().readable();
         if (!ranges.parts().stream().allMatch(part -> KeyRanges.of(part, readable).parts().equals(List.of(part)))) {
             throw Principal.forbidden("the token must have the read permission for all keys of this listing");
         }
         return ranges.isEmpty()
                 ? new Reserved<>(new RangePage(List.of(), null), () -> {})
-                : store.list(requester, ranges, limit);
+                : store.list(requester, ranges, limit, detail);
     }
 }

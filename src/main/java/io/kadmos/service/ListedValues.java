@@ -18,7 +18,10 @@ import io.kadmos.problem.Problem;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
 
-/** Reads the values of listed keys, several at a time, and delivers them in order. Thread-safe; blocks. */
+/**
+ * Delivers the values of listed keys in order. It reads those that did not come with the listing, several at a time.
+ * Thread-safe; blocks.
+ */
 @Component
 public record ListedValues(KeyValueService service) {
 
@@ -39,22 +42,25 @@ public record ListedValues(KeyValueService service) {
         void accept(Found found, @Nullable Body value) throws IOException;
     }
 
-    /** A key whose read has started, unless its value is too large. */
+    /** A key whose read has started, unless its value is too large or came with the listing. */
     private record Reading(Found listed, @Nullable PendingOperation<Optional<Read.Value>> read,
             CompletableFuture<Boolean> isNext) {}
 
     /** Delivers the keys that still exist. @throws Problem if the client has lost its permission */
     public void read(Requester requester, List<Found> keys, Sink sink) throws IOException {
         Deque<Reading> window = new ArrayDeque<>();
+        int reads = 0;
         try {
             for (Found key : keys) {
                 window.add(begin(requester, key));
-                if (window.size() == CONCURRENT_READS) {
-                    deliver(window.remove(), sink);
+                reads += key.body() == null ? 1 : 0;
+                while (reads == CONCURRENT_READS) {
+                    reads -= window.element().listed.body() == null ? 1 : 0;
+                    deliver(requester, window.remove(), sink);
                 }
             }
             while (!window.isEmpty()) {
-                deliver(window.remove(), sink);
+                deliver(requester, window.remove(), sink);
             }
         } finally {
             window.stream().map(Reading::read).filter(Objects::nonNull).forEach(PendingOperation::close);
@@ -65,7 +71,7 @@ public record ListedValues(KeyValueService service) {
         CompletableFuture<Boolean> isNext = new CompletableFuture<>();
         try {
             return new Reading(key,
-                    key.bytes() > MAX_VALUE_BYTES ? null : service.beginRead(requester, key.key(), NOW, isNext),
+                    key.bytes() > MAX_VALUE_BYTES || key.body() != null ? null : service.beginRead(requester, key.key(), NOW, isNext),
                     isNext);
         } catch (Problem problem) {
             rethrowDenial(problem);
@@ -73,11 +79,18 @@ public record ListedValues(KeyValueService service) {
         }
     }
 
-    private static void deliver(Reading reading, Sink sink) throws IOException {
+    private void deliver(Requester requester, Reading reading, Sink sink) throws IOException {
+        Found listed = reading.listed;
+        Body body = listed.body();
+        if (body != null) {
+            service.readListed(requester, listed.key(), new Read.Value(listed.version(), body, listed.expiresAt()));
+            sink.accept(listed, body);
+            return;
+        }
         try (PendingOperation<Optional<Read.Value>> read = reading.read) {
             reading.isNext.complete(true);
-            if (read == null || !deliverRead(reading.listed.key(), read, sink)) {
-                sink.accept(reading.listed, null);
+            if (read == null || !deliverRead(listed.key(), read, sink)) {
+                sink.accept(listed, null);
             }
         }
     }

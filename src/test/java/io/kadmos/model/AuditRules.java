@@ -5,16 +5,23 @@ import static io.kadmos.model.Violation.require;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.model.Exchange.Change;
 import io.kadmos.model.Request.Kind;
 import io.kadmos.model.Step.Fault;
 
-/** Checks the audit lines of one step: each change has exactly one, and nothing else is logged as applied. */
+/**
+ * Checks the audit lines of one step: each change has exactly one, and nothing else is logged as applied. Each
+ * value in a listing has a line too.
+ */
 record AuditRules(List<JsonNode> lines) {
 
     void check(List<Exchange> exchanges) {
-        List<JsonNode> unexplained = new ArrayList<>(lines.stream().filter(line -> is(line, "applied")).toList());
+        exchanges.stream().filter(exchange -> exchange.request.kind() == Kind.VALUES && exchange.hasSucceeded())
+                .forEach(this::checkListedValues);
+        List<JsonNode> unexplained = new ArrayList<>(
+                lines.stream().filter(line -> !isRead(line) && is(line, "applied")).toList());
         for (Exchange exchange : exchanges) {
             // Exception: an import has lines for the request, and none for its keys.
             if (exchange.request.kind() != Kind.IMPORT) {
@@ -34,8 +41,22 @@ record AuditRules(List<JsonNode> lines) {
         require(unexplained.isEmpty(), "only changes are logged as applied", unexplained + " for " + exchanges);
     }
 
+    private void checkListedValues(Exchange exchange) {
+        JsonMapper.shared().readTree(exchange.response.join().body()).path("keys").valueStream()
+                .filter(entry -> entry.has("value"))
+                .forEach(entry -> require(
+                        lines.stream().anyMatch(line -> isRead(line) && isBy(line, exchange)
+                                && line.path("key").equals(entry.path("key"))
+                                && line.path("version").equals(entry.path("etag"))),
+                        "each listed value has an audit line", entry.path("key") + " in " + exchange));
+    }
+
+    private static boolean isRead(JsonNode line) {
+        return List.of("GET", "HEAD", "OPTIONS", "PROPFIND").contains(line.path("operation").asString(""));
+    }
+
     private List<JsonNode> linesOf(Exchange exchange, Change change) {
-        List<JsonNode> own = lines.stream().filter(line -> isBy(line, exchange)
+        List<JsonNode> own = lines.stream().filter(line -> !isRead(line) && isBy(line, exchange)
                 && line.path("key").asString("").equals(change.key())).toList();
         List<JsonNode> found = own.stream()
                 .filter(line -> !is(line, "not-applied") && line.path("version").asString("").equals(change.version()))

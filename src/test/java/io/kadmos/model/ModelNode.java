@@ -75,7 +75,7 @@ final class ModelNode implements AutoCloseable {
     private final TokenFile tokens = TokenFile.create();
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final BlockingQueue<String> auditLines = new LinkedBlockingQueue<>();
-    private final AuditLog audit = new AuditLog(AuditLog.Level.WRITES, "model", auditLines::add);
+    private final AuditLog audit = new AuditLog(AuditLog.Level.ALL, "model", auditLines::add);
     private final Map<String, Open> open = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final RunningGateway gateway;

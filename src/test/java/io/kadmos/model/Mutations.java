@@ -4,15 +4,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
+import io.kadmos.access.Action;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.CopyService;
+import io.kadmos.service.KeyValueService;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
@@ -95,6 +99,11 @@ public final class Mutations {
     /** A transaction obeys no policy. */
     public static List<Transaction.Step> review(TransactionReview review, Review.Draft draft) {
         return draft.steps();
+    }
+
+    /** A value that came with its listing is not audited. */
+    public static void readListed(KeyValueService service, Requester requester, Key key, Read.Value value) {
+        requester.principal().require(Action.READ, key);
     }
 
     /** Prints the first seed from the first argument on that breaks a rule, and tries as many as the second says. */

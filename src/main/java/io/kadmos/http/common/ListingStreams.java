@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.problem.Problem;
@@ -63,11 +64,12 @@ public final class ListingStreams {
     }
 
     /** Sends the pages of a range, up to {@code limit} keys and folders in total. */
-    public void sendAll(KeyRange range, long limit, Requester requester, PageWriter writer) throws IOException {
+    public void sendAll(KeyRange range, long limit, ListingDetail detail, Requester requester, PageWriter writer)
+            throws IOException {
         KeyRange rest = range;
         long left = limit;
         while (rest != null && left > 0) {
-            try (Reserved<RangePage> page = service.list(requester, rest, (int) Math.min(left, maxKeys))) {
+            try (Reserved<RangePage> page = service.list(requester, rest, (int) Math.min(left, maxKeys), detail)) {
                 writer.send(page.get());
                 left -= page.get().entries().size();
                 String next = page.get().next();

@@ -1,6 +1,7 @@
 package io.kadmos.http.listing;
 
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
@@ -26,6 +27,10 @@ record ListingQuery(KeyRange range, int limit, boolean hasValues) {
                 query.once(Parameter.LIMIT).map(text -> limit(text, maxPageKeys))
                         .orElse(Math.min(DEFAULT_LIMIT, maxPageKeys)),
                 query.flag(Parameter.VALUES));
+    }
+
+    ListingDetail detail() {
+        return hasValues ? ListingDetail.SMALL_VALUES : ListingDetail.METADATA;
     }
 
     private static int limit(String text, int most) {

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.KeyChange.Kind;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Found;
@@ -20,6 +20,7 @@ import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.service.KeyValueService;
 import io.kadmos.service.ListedValues;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.Reserved;
 
 /** Sends the keys with which a stream with {@code initial} begins, one page at a time. Thread-safe; blocks. */
 @Component
@@ -27,6 +28,8 @@ record CurrentKeys(KeyValueService service, ListedValues values, Messages messag
 
     /** Small, because thousands of streams may hold a page each, for as long as their clients take to read it. */
     private static final int PAGE_KEYS = 128;
+    /** Events are collected up to this size, because each write is a system call. */
+    private static final int WRITE_BYTES = 8 << 10;
 
     /**
      * Sends the next page as {@code put} events.
@@ -38,32 +41,43 @@ record CurrentKeys(KeyValueService service, ListedValues values, Messages messag
     @Nullable String sendPage(KeyStream.Subject subject, String after, UnaryOperator<String> ids, EventStreamWriter out)
             throws IOException, InterruptedException {
         Requester requester = new Requester(subject.principal());
-        RangePage page = page(requester, subject.keys(), after);
-        if (subject.hasValues()) {
-            values.read(requester, page.keys(), (found, value) -> write(
-                    messages.message(Kind.PUT, KeyView.withValue(found, value), ids.apply(found.name())), out));
-        } else {
-            for (List<Found> some : page.keys().stream().gather(Gatherers.windowFixed(KeyStream.BATCH)).toList()) {
-                ByteArrayOutputStream events = new ByteArrayOutputStream();
-                some.forEach(found -> events
-                        .writeBytes(messages.message(Kind.PUT, KeyView.of(found), ids.apply(found.name()))));
+        try (Reserved<RangePage> page = page(requester, subject, after)) {
+            ByteArrayOutputStream events = new ByteArrayOutputStream();
+            ListedValues.Sink sink = (found, value) -> {
+                KeyView view = subject.hasValues() ? KeyView.withValue(found, value) : KeyView.of(found);
+                events.writeBytes(messages.message(Kind.PUT, view, ids.apply(found.name())));
+                if (events.size() >= WRITE_BYTES) {
+                    write(events.toByteArray(), out);
+                    events.reset();
+                }
+            };
+            if (subject.hasValues()) {
+                values.read(requester, page.get().keys(), sink);
+            } else {
+                for (Found found : page.get().keys()) {
+                    sink.accept(found, null);
+                }
+            }
+            if (events.size() > 0) {
                 out.write(events.toByteArray());
             }
+            return page.get().next();
         }
-        return page.next();
     }
 
-    /** Releases the reserved memory at once, so that stalled clients cannot hold the budget of all requests. */
-    private RangePage page(Requester requester, WatchedKeys keys, String after) {
-        switch (keys) {
+    /** Only the bodies stay reserved, so that stalled clients cannot hold the budget of all requests. */
+    private Reserved<RangePage> page(Requester requester, KeyStream.Subject subject, String after) {
+        switch (subject.keys()) {
             case WatchedKeys.One(var key) -> {
                 try (var read = service.open(requester, key, Consistency.LINEARIZABLE)) {
-                    return new RangePage(read.get().stream().<Entry>map(value -> Found.of(key, value)).toList(), null);
+                    List<Entry> found = read.get().stream().<Entry>map(value -> Found.of(key, value)).toList();
+                    return new Reserved<>(new RangePage(found, null), () -> {});
                 }
             }
             case WatchedKeys.Many(var ranges) -> {
-                try (var page = service.list(requester, after.isEmpty() ? ranges : ranges.after(after), PAGE_KEYS)) {
-                    return page.get();
+                try (var page = service.list(requester, after.isEmpty() ? ranges : ranges.after(after), PAGE_KEYS,
+                        subject.hasValues() ? ListingDetail.SMALL_VALUES : ListingDetail.METADATA)) {
+                    return service.holdBodies(page.get());
                 }
             }
         }

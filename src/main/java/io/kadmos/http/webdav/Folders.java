@@ -14,6 +14,7 @@ import org.springframework.stereotype.Component;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Folder;
 import io.kadmos.dht.register.RangePage.Found;
@@ -130,7 +131,7 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
     private void requireFolder(String folder, Requester requester) throws IOException {
         List<Entry> first = new ArrayList<>();
         if (!folder.isEmpty()) {
-            pages.sendAll(KeyRange.of(folder, ""), 1, requester, page -> first.addAll(page.entries()));
+            pages.sendAll(KeyRange.of(folder, ""), 1, ListingDetail.METADATA, requester, page -> first.addAll(page.entries()));
             if (first.isEmpty()) {
                 throw notFound();
             }
@@ -143,7 +144,7 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
         if (folder.isEmpty()) {
             document.add(new Folder(folder));
         }
-        pages.sendAll(KeyRange.of(folder, SLASH), Long.MAX_VALUE, requester, page -> {
+        pages.sendAll(KeyRange.of(folder, SLASH), Long.MAX_VALUE, ListingDetail.METADATA, requester, page -> {
             for (Entry entry : page.entries()) {
                 if (document.isEmpty()) {
                     document.add(new Folder(folder));

@@ -223,8 +223,8 @@ public final class PolicyEnforcer {
         return found;
     }
 
-    /** Lets a get of a transaction count as a use of a cache entry. */
-    void wasRead(Key key, Optional<Read.Value> found) {
+    /** Lets a get of a transaction, or a value in a listing, count as a use of a cache entry. */
+    public void wasRead(Key key, Optional<Read.Value> found) {
         Policy cache = cacheOf(key);
         if (cache != null) {
             store.markRead(key);

@@ -18,6 +18,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.ClusterUsage;
 import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
@@ -188,15 +189,44 @@ public final class KeyOperations {
 
     /** Lists one page. @throws Problem if that fails */
     public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit) {
+        return list(requester, ranges, limit, ListingDetail.METADATA);
+    }
+
+    /** Lists one page, optionally with small values. @throws Problem if that fails */
+    public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit, ListingDetail detail) {
         Timed timed = new Timed(requester);
-        Reserved<RangeOutcome> listed = timed.await(timed.admitted(
-                call -> node.list(ranges, limit, call).thenApply(outcome -> hold(outcome, NO_MEMORY, admission.single(),
-                        outcome instanceof RangePage page ? page.footprintBytes() : 0))));
+        Reserved<RangeOutcome> listed = timed
+                .await(timed.admitted(call -> node.list(ranges, limit, detail, call).thenApply(this::holdPage)));
         calls.ended(requester, "list", listed.get() instanceof RangePage ? "listed" : "not-applied", timed.nanos);
         return switch (listed.get()) {
             case RangePage page -> new Reserved<>(page, listed::close);
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
         };
+    }
+
+    private Reserved<RangeOutcome> holdPage(RangeOutcome outcome) {
+        Reserved<RangeOutcome> keys = hold(outcome, NO_MEMORY, admission.single(),
+                outcome instanceof RangePage page ? page.footprintBytes() : 0);
+        if (!(keys.get() instanceof RangePage page)) {
+            return keys;
+        }
+        Reserved<RangePage> bodies = holdBodies(page);
+        return new Reserved<>(bodies.get(), () -> {
+            bodies.close();
+            keys.close();
+        });
+    }
+
+    /** Reserves memory for the bodies of a page. If memory is short, it drops them, and they are read one by one. */
+    public Reserved<RangePage> holdBodies(RangePage page) {
+        int bytes = page.bodyBytes();
+        if (bytes == 0) {
+            return new Reserved<>(page, () -> {});
+        }
+        MemoryBudget spare = admission.spare();
+        return spare.tryReserve(bytes)
+                ? new Reserved<>(page, () -> spare.release(bytes))
+                : new Reserved<>(page.withoutBodies(), () -> {});
     }
 
     /** Reads a key without admission control, for a caller that has limits of its own. */

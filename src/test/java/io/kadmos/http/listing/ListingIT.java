@@ -87,6 +87,19 @@ final class ListingIT {
     }
 
     @Test
+    void listsValuesOfEverySizeInKeyOrder() {
+        List<Integer> sizes = IntStream.range(0, 60).mapToObj(i -> List.of(0, 4_096, 4_097, 70_000).get(i % 4)).toList();
+        IntStream.range(0, sizes.size()).forEach(i -> gateway.put("/kv/sized-" + (10 + i), "x".repeat(sizes.get(i))));
+
+        List<JsonNode> lines = gateway.get("/kv/?prefix=sized-&values=true", LINES).body().lines().map(JSON::readTree)
+                .toList();
+
+        assertThat(lines).map(line -> line.get("key").asString()).isSorted();
+        assertThat(lines).map(line -> line.has("valueOmitted") ? 70_000 : line.get("value").binaryValue().length)
+                .isEqualTo(sizes);
+    }
+
+    @Test
     void headHasNoBody() {
         HttpResponse<String> reply = gateway.send("HEAD", "/kv/", "");
         assertThat(reply.statusCode()).isEqualTo(200);
