@@ -39,6 +39,7 @@ final class Generator {
     private final SplittableRandom labels;
     /** Turns half of the renewals into guarded transactions, and leaves the other steps of a seed unchanged. */
     private final SplittableRandom ofGuards;
+    private final SplittableRandom ofBounds;
     private final List<Kind> kinds = new ArrayList<>();
     private final List<Integer> sizes;
     private final List<String> names;
@@ -59,6 +60,7 @@ final class Generator {
     Generator(long seed) {
         random = new SplittableRandom(seed);
         labels = new SplittableRandom(~seed);
+        ofBounds = new SplittableRandom(Long.reverseBytes(seed));
         ofGuards = new SplittableRandom(Long.reverse(seed));
         EnumSet.range(Kind.GET, Kind.IMPORT).stream().filter(_ -> chance(0.12)).forEach(kinds::add);
         List<Kind> writes = List.of(Kind.PUT, Kind.MOVE, Kind.MOVE, Kind.COPY, Kind.LOCK, Kind.APPEND, Kind.DELETE);
@@ -231,7 +233,14 @@ final class Generator {
                 ? batch(1 + random.nextInt(4), List.of(Kind.PUT, Kind.PUT, Kind.GET, Kind.DELETE), options)
                 : new Request(kind, isDav, key, kind.isTransfer() ? apart(key, isFolder != chance(0.05), false) : null,
                         body(kind),
-                        options, (kind.isTransfer() || kind == Kind.IMPORT) && chance(0.3), List.of());
+                        options, (kind.isTransfer() || kind == Kind.IMPORT) && chance(0.3), bound(kind));
+    }
+
+    /** Half of the listings end before a key or a folder that the steps use. */
+    private List<Request> bound(Kind kind) {
+        return (kind == Kind.LIST || kind == Kind.VALUES) && !keys.isEmpty() && ofBounds.nextBoolean()
+                ? List.of(Request.of(Kind.GET, List.copyOf(keys).get(ofBounds.nextInt(keys.size())), null))
+                : List.of();
     }
 
     /** The lines have different keys, so that each change belongs to one line. */

@@ -89,7 +89,10 @@ record ReadRules(Exchange exchange) {
     private void checkListing(String prefix, Set<String> listed, Predicate<String> isInScope) {
         listed.forEach(key -> require(mayRead(key) && exchange.valuesOf(key).findAny().isPresent(),
                 "a listing has only keys that exist and may be read", key + " in " + exchange));
-        Exchange.inside(exchange.atStart(), prefix).keySet().stream().filter(isInScope)
+        String before = exchange.request.before();
+        Predicate<String> isBelowBound = key -> before == null || key.compareTo(before) < 0;
+        require(listed.stream().allMatch(isBelowBound), "a listing ends before its bound", exchange);
+        Exchange.inside(exchange.atStart(), prefix).keySet().stream().filter(isInScope.and(isBelowBound))
                 .filter(key -> !exchange.wasAbsent(key) && exchange.tokens.getFirst().allow(token(), "read", key))
                 .forEach(key -> require(listed.contains(key), "a listing is complete", key + " in " + exchange));
     }

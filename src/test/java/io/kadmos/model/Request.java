@@ -84,6 +84,11 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
         return new Request(kind, isDav, key, destination, body, options, keepsExisting, others);
     }
 
+    /** The upper bound of a listing is the key of its only line; null if it has none. */
+    String before() {
+        return (kind == Kind.LIST || kind == Kind.VALUES) && !lines.isEmpty() ? lines.getFirst().key() : null;
+    }
+
     boolean isGuarded() {
         return kind == Kind.TRANSACTION && !key.isEmpty();
     }

@@ -38,6 +38,9 @@ record Wire(Exchange exchange, String run, String backup) {
             case IMPORT -> List.of("existing=" + (request.keepsExisting() ? "keep" : "replace"));
             default -> List.<String>of();
         });
+        if (request.before() != null) {
+            query.add("before=" + request.before());
+        }
         if (request.options().ttl() != null) {
             query.add("ttl=" + request.options().ttl().toSeconds());
         }

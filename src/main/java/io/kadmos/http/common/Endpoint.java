@@ -3,6 +3,7 @@ package io.kadmos.http.common;
 import static io.kadmos.http.common.Parameter.ADD;
 import static io.kadmos.http.common.Parameter.AFTER;
 import static io.kadmos.http.common.Parameter.APPEND;
+import static io.kadmos.http.common.Parameter.BEFORE;
 import static io.kadmos.http.common.Parameter.CONFIRM;
 import static io.kadmos.http.common.Parameter.CONSISTENCY;
 import static io.kadmos.http.common.Parameter.COUNT;
@@ -52,7 +53,8 @@ public enum Endpoint {
     WATCH_PREFIX("GET", "/kv/", reads().when(FOLLOW).honours(FOLLOW, PREFIX, VALUES, RESET, SINCE, LAST_EVENT_ID)
             .gained(INITIAL).refuses(CONSISTENCY)),
     /** A listing. */
-    LIST("GET", "/kv/", reads().honours(PREFIX, AFTER, DELIMITER, LIMIT, FOLLOW).gained(VALUES).refuses(CONSISTENCY)),
+    LIST("GET", "/kv/", reads().honours(PREFIX, AFTER, DELIMITER, LIMIT, FOLLOW).gained(VALUES, BEFORE)
+            .refuses(CONSISTENCY)),
     /** Any batch, before its lines have been read. */
     BATCH("POST", "/kv/", reads().refuses(CONSISTENCY, LEASE)),
     /** A put or delete in a batch, which is refused in its own result. Only the handler can select this row. */

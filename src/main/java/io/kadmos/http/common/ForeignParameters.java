@@ -11,7 +11,8 @@ import io.kadmos.problem.Problem.Kind;
 /**
  * Rejects the query parameters with which clients of Consul, etcd, Cloudflare KV and Kubernetes change what a write
  * does. Ignoring one would acknowledge a write without its condition, recursion, expiry or atomicity, or apply a dry
- * run. A parameter stays ignored on a request that it would not change. Stateless.
+ * run. Also rejects the ranges and orders of other stores on a listing, whose client might delete the keys that it
+ * did not ask for. A parameter stays ignored on a request that it would not change. Stateless.
  */
 final class ForeignParameters {
 
@@ -33,6 +34,8 @@ final class ForeignParameters {
         if (ParameterNames.normalized(name).equals("dryrun")) {
             advice = when(endpoint.rules().isWrite() && !is(OFF, name, query), "Kadmos has no dry run, so send the"
                     + " request without the parameter only if it should take effect");
+        } else if (endpoint == Endpoint.LIST) {
+            advice = listingAdvice(name, query);
         } else if (!READS.contains(request.getMethod())
                 && (!endpoint.isAdministrative() || endpoint == Endpoint.IMPORT)) {
             advice = advice(name, query, request);
@@ -64,6 +67,18 @@ final class ForeignParameters {
                     "to guard a write, " + QueryCheck.LEASE_ADVICE + "; for an expiry, " + EXPIRY);
             case "atomic" -> when(request.getRequestURI().equals(KeyPath.PREFIX) && !is(OFF, name, query),
                     "a batch is not atomic, so send a transaction to POST /txn");
+            default -> null;
+        };
+    }
+
+    private static @Nullable String listingAdvice(String name, Query query) {
+        return switch (ParameterNames.normalized(name)) {
+            case "reverse" -> when(!is(OFF, name, query), "keys are listed in ascending order, so limit the range with"
+                    + " ?after=KEY and ?before=KEY, or give newer keys names that sort first");
+            case "start", "startafter" -> "use ?after=KEY, which excludes that key";
+            case "end" -> "use ?before=KEY, which excludes that key";
+            case "offset" -> when(!query.once(name).orElseThrow().matches("0*"),
+                    "pass the \"next\" of the previous page as ?after=");
             default -> null;
         };
     }

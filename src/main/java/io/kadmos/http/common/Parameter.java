@@ -57,6 +57,8 @@ public enum Parameter {
     UNLOCK("unlock", Role.LEASE),
     /** {@code ?consistency}. */
     CONSISTENCY("consistency", Role.HARMLESS),
+    /** {@code ?before}, which version 0.5.0 ignores on every route. */
+    BEFORE("before", Role.HARMLESS),
     /** {@code ?initial}. */
     INITIAL("initial", Role.HARMLESS),
     /** {@code ?reset}. */

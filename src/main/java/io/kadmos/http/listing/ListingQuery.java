@@ -21,7 +21,8 @@ record ListingQuery(KeyRange range, int limit, boolean hasValues) {
 
     /** Reads the parameters. @throws Problem if one is not valid */
     static ListingQuery parse(Query query, int maxPageKeys) {
-        KeyRange range = KeyRange.of(query.partOfKey(Parameter.PREFIX), query.partOfKey(Parameter.DELIMITER));
+        KeyRange range = bounded(KeyRange.of(query.partOfKey(Parameter.PREFIX), query.partOfKey(Parameter.DELIMITER)),
+ query);
         String after = query.atMostAKey(Parameter.AFTER); // a page may have said any text here
         return new ListingQuery(after.isEmpty() ? range : range.after(after),
                 query.once(Parameter.LIMIT).map(text -> limit(text, maxPageKeys))
@@ -31,6 +32,15 @@ record ListingQuery(KeyRange range, int limit, boolean hasValues) {
 
     ListingDetail detail() {
         return hasValues ? ListingDetail.SMALL_VALUES : ListingDetail.METADATA;
+    }
+
+    /** An empty bound is usually an unset variable, and ignoring it would list every key. */
+    private static KeyRange bounded(KeyRange range, Query query) {
+        if (query.once(Parameter.BEFORE).filter(String::isEmpty).isPresent()) {
+            throw new Problem(Kind.BAD_REQUEST, "\"before\" must not be empty; omit it to list to the last key");
+        }
+        String before = query.atMostAKey(Parameter.BEFORE);
+        return before.isEmpty() ? range : range.before(before);
     }
 
     private static int limit(String text, int most) {

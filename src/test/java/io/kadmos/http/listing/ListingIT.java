@@ -100,6 +100,24 @@ final class ListingIT {
     }
 
     @Test
+    void pagesAndStreamsEndBeforeTheUpperBound() {
+        assertThat(gateway.get("/kv/?prefix=many/&after=many/10099&before=many/12200", LINES).body().lines()
+                .map(line -> JSON.readTree(line).get("key").asString())).hasSize(2_100).startsWith("many/10100")
+                .endsWith("many/12199");
+        JsonNode page = JSON.readTree(gateway.get("/kv/?prefix=many/&before=many/10002&limit=2").body());
+        assertThat(texts(page.get("keys").findValues("key"))).containsExactly("many/10000", "many/10001");
+        assertThat(page.has("next")).isFalse();
+        assertThat(gateway.get("/kv/?after=z&before=a").body()).isEqualTo("{\"keys\":[],\"prefixes\":[]}");
+    }
+
+    @Test
+    void listsAFolderOnlyIfItHasAKeyBeforeTheUpperBound() {
+        assertThat(gateway.get("/kv/?prefix=users/&delimiter=/&before=users/10/name", LINES).body().lines())
+                .containsExactly("{\"prefix\":\"users/1/\"}");
+        assertThat(gateway.get("/kv/?prefix=users/&delimiter=/&before=users/10/z", LINES).body().lines()).hasSize(2);
+    }
+
+    @Test
     void headHasNoBody() {
         HttpResponse<String> reply = gateway.send("HEAD", "/kv/", "");
         assertThat(reply.statusCode()).isEqualTo(200);

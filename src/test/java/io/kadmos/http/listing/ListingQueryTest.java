@@ -34,7 +34,10 @@ final class ListingQueryTest {
     @ParameterizedTest
     @CsvSource({"limit=0, limit", "limit=501, limit", "limit=-1, limit", "limit=, limit", "limit=99999999999, limit",
             "limit=\u0661, limit", "limit=1&limit=2, only once", "prefix=%00, control character",
-            "delimiter=%0A, control character", "prefx=a, did you mean", "prefix=%zz, percent-encoding"})
+            "delimiter=%0A, control character", "prefx=a, did you mean", "prefix=%zz, percent-encoding",
+            "before=, must not be empty", "before, must not be empty", "before=a&before=b, only once",
+            "reverse=true, ascending", "reverse, ascending", "start=a, ?after=", "start-after=a, ?after=",
+            "startAfter=a, ?after=", "end=a, ?before=", "offset=10, ?after="})
     void errorsNameTheParameter(String query, String detail) {
         assertThatThrownBy(() -> parse(query)).isInstanceOfSatisfying(Problem.class, problem -> {
             assertThat(problem.status()).isEqualTo(400);
@@ -43,8 +46,14 @@ final class ListingQueryTest {
     }
 
     @Test
+    void ignoresParametersOfOtherStoresThatAskForNothing() {
+        assertThat(parse("reverse=false&offset=0")).isEqualTo(parse(null));
+    }
+
+    @Test
     void nothingIsLongerThanAKey() {
         assertThat(parse("prefix=" + "x".repeat(512)).range().prefix().length()).isEqualTo(512);
+        assertThatThrownBy(() -> parse("before=" + "x".repeat(513))).hasMessageContaining("512 bytes");
         assertThatThrownBy(() -> parse("after=" + "x".repeat(513))).hasMessageContaining("512 bytes");
     }
 
