@@ -159,6 +159,19 @@ final class CliTest {
     }
 
     @Test
+    void listAppliesItsBoundAndLimitWhenTheNodeIgnoresThem() throws IOException {
+        String lines = "{\"key\":\"a\"}\n{\"prefix\":\"b/\"}\n{\"key\":\"\uff01\"}\n{\"key\":\"\ud83d\ude00\"}\n";
+        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0, lines)));
+
+        assertThat(Invocation.of(node, "list", "--after=0", "--delimiter=/", "--before=\ud83d\ude00").succeeded())
+                .isEqualTo("a\nb/\n\uff01\n");
+        assertThat(requests.getLast().getRequestURI().getQuery()).isEqualTo("after=0&before=\ud83d\ude00&delimiter=/");
+        assertThat(Invocation.of(node, "list", "--limit=1", "--values", "--json").succeeded())
+                .isEqualTo("{\"key\":\"a\"}\n");
+        assertThat(requests.getLast().getRequestURI().getQuery()).isEqualTo("values=true");
+    }
+
+    @Test
     void keysAndMessagesCannotControlTheTerminal() throws IOException {
         String line = "{\"key\":\"a\\u001b[2J\u009b\u202eb\"}\n";
         Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0, line)));
@@ -171,6 +184,7 @@ final class CliTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"put k -hello | must follow the argument --",
             "delete -hello | must follow the argument --", "delete | KEY", "delete k --prefix k | either a KEY",
+            "list --before= | must not be empty", "list --limit 0 | at least 1", "list --values | requires --json",
             "delete k --dry-run | --prefix", "delete --prefix= | not empty",
             "put -- k v --ttl 1h | options must precede it",
             "put k -h | nothing was stored", "put k - | standard input is empty",
