@@ -1,6 +1,7 @@
 package io.kadmos.http.listing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -14,7 +15,12 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.http.RunningGateway;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.Admission;
 
 /** Tests listing keys with {@code GET /kv/}. */
 final class ListingIT {
@@ -88,7 +94,8 @@ final class ListingIT {
 
     @Test
     void listsValuesOfEverySizeInKeyOrder() {
-        List<Integer> sizes = IntStream.range(0, 60).mapToObj(i -> List.of(0, 4_096, 4_097, 70_000).get(i % 4)).toList();
+        List<Integer> sizes = IntStream.range(0, 60).mapToObj(i -> List.of(0, 4_096, 4_097, 70_000).get(i % 4))
+                .toList();
         IntStream.range(0, sizes.size()).forEach(i -> gateway.put("/kv/sized-" + (10 + i), "x".repeat(sizes.get(i))));
 
         List<JsonNode> lines = gateway.get("/kv/?prefix=sized-&values=true", LINES).body().lines().map(JSON::readTree)
@@ -97,6 +104,34 @@ final class ListingIT {
         assertThat(lines).map(line -> line.get("key").asString()).isSorted();
         assertThat(lines).map(line -> line.has("valueOmitted") ? 70_000 : line.get("value").binaryValue().length)
                 .isEqualTo(sizes);
+    }
+
+    @Test
+    void readsValuesOneByOneWhenThereIsNoSpareMemory() {
+        Admission admission = gateway.bean(Admission.class);
+        String target = "/kv/?prefix=users/&values=true";
+        String expected = gateway.get(target).body();
+        await().until(() -> admission.bytes() == 0);
+        assertThat(bodiesOfAPage()).isEqualTo(4);
+
+        int taken = 0;
+        for (int bytes = 1 << 30; bytes > 0; bytes /= 2) {
+            taken += admission.spare().tryReserve(bytes) ? bytes : 0;
+        }
+        try {
+            assertThat(bodiesOfAPage()).isZero();
+            assertThat(gateway.get(target).body()).isEqualTo(expected);
+        } finally {
+            admission.release(taken);
+        }
+        await().until(() -> admission.bytes() == 0);
+    }
+
+    private static long bodiesOfAPage() {
+        try (var page = gateway.bean(KeyValueService.class).list(Requester.NODE, KeyRange.of("users/", ""), 10,
+                ListingDetail.SMALL_VALUES)) {
+            return page.get().keys().stream().filter(key -> key.body() != null).count();
+        }
     }
 
     @Test
