@@ -63,7 +63,7 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
     public boolean hasMembers(Requester requester, Key folder) {
         for (String after = folder.text(); after != null;) {
             try (Reserved<RangePage> page = values.list(requester, KeyRange.of(folder.text(), "").after(after), 1,
- ListingDetail.METADATA)) {
+                    ListingDetail.METADATA)) {
                 if (!page.get().entries().isEmpty()) {
                     return true;
                 }

@@ -71,7 +71,9 @@ public record ListedValues(KeyValueService service) {
         CompletableFuture<Boolean> isNext = new CompletableFuture<>();
         try {
             return new Reading(key,
-                    key.bytes() > MAX_VALUE_BYTES || key.body() != null ? null : service.beginRead(requester, key.key(), NOW, isNext),
+                    key.bytes() > MAX_VALUE_BYTES || key.body() != null
+                            ? null
+                            : service.beginRead(requester, key.key(), NOW, isNext),
                     isNext);
         } catch (Problem problem) {
             rethrowDenial(problem);

@@ -22,7 +22,7 @@ record ListingQuery(KeyRange range, int limit, boolean hasValues) {
     /** Reads the parameters. @throws Problem if one is not valid */
     static ListingQuery parse(Query query, int maxPageKeys) {
         KeyRange range = bounded(KeyRange.of(query.partOfKey(Parameter.PREFIX), query.partOfKey(Parameter.DELIMITER)),
- query);
+                query);
         String after = query.atMostAKey(Parameter.AFTER); // a page may have said any text here
         return new ListingQuery(after.isEmpty() ? range : range.after(after),
                 query.once(Parameter.LIMIT).map(text -> limit(text, maxPageKeys))

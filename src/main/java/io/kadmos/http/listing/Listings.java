@@ -45,13 +45,14 @@ public record Listings(KeyValueService service, ListingStreams pages, ListedValu
             long limit = parameters.once(Parameter.LIMIT).isPresent() ? query.limit() : Long.MAX_VALUE;
             response.setContentType(LINES);
             pages.stream(request, response, out -> {
-                pages.sendAll(query.range(), limit, query.detail(), exchange.requester(), page -> format.writeLines(page, out));
+                pages.sendAll(query.range(), limit, query.detail(), exchange.requester(),
+                        page -> format.writeLines(page, out));
                 return true;
             });
             return;
         }
         try (Reserved<RangePage> page = service.list(exchange.requester(), query.range(), query.limit(),
- query.detail())) {
+                query.detail())) {
             response.setContentType("application/json");
             if (query.hasValues()) {
                 sendWithValues(page.get(), format, exchange);

@@ -131,7 +131,8 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
     private void requireFolder(String folder, Requester requester) throws IOException {
         List<Entry> first = new ArrayList<>();
         if (!folder.isEmpty()) {
-            pages.sendAll(KeyRange.of(folder, ""), 1, ListingDetail.METADATA, requester, page -> first.addAll(page.entries()));
+            pages.sendAll(KeyRange.of(folder, ""), 1, ListingDetail.METADATA, requester,
+                    page -> first.addAll(page.entries()));
             if (first.isEmpty()) {
                 throw notFound();
             }
