@@ -34,6 +34,7 @@ final class ModelMutantsIT {
             service.value.Lease#isOn                 | 60    | a lease ends with its lock
             service.api.WriteOptions#keepsExpiry     | 5     | a value expires only as its writer or the present policy
             service.api.Content#contentEncoding      | 0     | a value has the content type and encoding of its writer
+            service.KeyValueService#readListed       | 0     | each listed value has an audit line
             dht.register.transaction.Transaction$Comparison#holds | 1 | a guard holds exactly while its lease lasts
             """)
     void findsAMutant(String method, String seed, String rule, @TempDir Path classes) throws Exception {
