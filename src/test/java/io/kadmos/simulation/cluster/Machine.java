@@ -17,6 +17,7 @@ import io.kadmos.dht.status.DrainStatus;
 import io.kadmos.simulation.faults.CorruptionLedger;
 import io.kadmos.simulation.runtime.RowWrite;
 import io.kadmos.simulation.runtime.SimulatedClock;
+import io.kadmos.simulation.runtime.SimulatedCpu;
 import io.kadmos.simulation.runtime.SimulatedDisk;
 import io.kadmos.simulation.runtime.SimulatedLoop;
 import io.kadmos.simulation.runtime.World;
@@ -41,6 +42,7 @@ public final class Machine {
     private final SimulatedNodes nodes;
     private final SimulatedClock clock;
     private final SimulatedDisk disk;
+    private final SimulatedCpu cpu = new SimulatedCpu();
     private final RandomGenerator random;
     /** The ID of the machine's disk or, after a rollback, of the disk that will replace it. */
     private DiskId diskId;
@@ -220,6 +222,10 @@ public final class Machine {
         }
     }
 
+    public SimulatedCpu cpu() {
+        return cpu;
+    }
+
     public SimulatedDisk disk() {
         return disk;
     }
@@ -229,7 +235,8 @@ public final class Machine {
         endpoint = at;
         departed = false;
         clock.started();
-        SimulatedLoop loop = new SimulatedLoop(world.scheduler(), clock, thrown -> world.bug(identity.name(), thrown));
+        SimulatedLoop loop = new SimulatedLoop(world.scheduler(), clock, cpu,
+                thrown -> world.bug(identity.name(), thrown));
         Node node = nodes.node(this, loop, world.network().open(at, index(), loop), disk.open(loop));
         RunningProcess booted = new RunningProcess(loop, node);
         process = booted;

@@ -61,6 +61,7 @@ public final class SimulatedNodes {
     /** The profile with which each machine last started. */
     private final Map<Integer, NodeProfile> profiles = new HashMap<>();
     private @Nullable SlotSettings production;
+    private Consumer<NodeEvent> observer = _ -> {};
 
     SimulatedNodes(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
@@ -87,6 +88,11 @@ public final class SimulatedNodes {
     /** Later starts use the intervals of production, except for {@code replace-after}. */
     public void useProductionIntervals(Duration replaceAfter) {
         production = SlotSettings.DEFAULT.replacingAfter(replaceAfter);
+    }
+
+    /** Reports the events of all nodes to a listener. */
+    public void onEvent(Consumer<NodeEvent> listener) {
+        observer = listener;
     }
 
     /** The profile with which a machine last started. */
@@ -139,6 +145,8 @@ public final class SimulatedNodes {
     }
 
     private void happened(Machine machine, NodeEvent event) {
+        observer.accept(event);
+        machine.cpu().charge(event);
         if (event instanceof NodeEvent.BugCaught(var where)) {
             world.findings().bug(machine.identity().name() + " caught a bug in " + where);
         } else if (event instanceof NodeEvent.SlotPaused(var elapsed)) {

@@ -23,8 +23,6 @@ public final class SimulatedNetwork {
 
     /** The payload that an IPv6 network must carry without fragmentation; the initial limit of all paths. */
     public static final int MAX_DATAGRAM_BYTES = 1_200;
-    /** How many datagrams the kernel buffers for a process that does not read them. */
-    private static final int SOCKET_BUFFER = 512;
     /** The time to send 1,200 bytes at 1 Gbit/s. */
     private static final long NANOS_PER_DATAGRAM = 10_000;
     private static final double EXTRA_LOSS_OF_DUPLICATES = 0.1;
@@ -130,9 +128,8 @@ public final class SimulatedNetwork {
 
     private void arrive(Endpoint from, Endpoint to, byte[] datagram) {
         Socket receiver = sockets.get(to);
-        if (receiver != null && receiver.loop.backlog() < SOCKET_BUFFER) {
+        if (receiver != null && receiver.loop.receive(() -> receiver.receive(from, datagram))) {
             carried++;
-            receiver.loop.execute(() -> receiver.receive(from, datagram));
         }
     }
 
@@ -163,6 +160,7 @@ public final class SimulatedNetwork {
         @Override
         public void send(Endpoint to, byte[] datagram) {
             if (!loop.isDead()) {
+                loop.chargeDatagram();
                 SimulatedNetwork.this.send(this, to, datagram);
             }
         }
