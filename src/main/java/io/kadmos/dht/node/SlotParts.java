@@ -82,7 +82,7 @@ final class SlotParts {
         stateTransfers = new StateTransfers(context, incoming, this::activated);
         retirement = new Retirement(context, storage.metadata(), preCopies, outgoing::slotDone);
         gossip = new ConfigurationGossip(context, membership::contacts, rpc);
-        locator = new SlotLocator(context.table(), membership);
+        locator = new SlotLocator(context, membership, gossip);
         watermarks = storage.watermarks();
         loop = context.loop();
         OwnView ownView = new OwnView(context, membership, features, watermarks::isForceRemoved);

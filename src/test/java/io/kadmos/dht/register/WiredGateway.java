@@ -1,5 +1,6 @@
 package io.kadmos.dht.register;
 
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.PreferredMembers;
 import io.kadmos.dht.rpc.Rpc;
+import io.kadmos.dht.slot.ConfigurationGossip;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotLocator;
 import io.kadmos.dht.slot.transfer.LoneReplica;
@@ -31,7 +33,9 @@ public final class WiredGateway {
         Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), aside,
                 aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});
-        return new RegisterClient(node, new SlotLocator(node.table(), IdleMembership.membership()),
+        SlotLocator locator = new SlotLocator(node, IdleMembership.membership(),
+                new ConfigurationGossip(node, List::of, rpc));
+        return new RegisterClient(node, locator,
                 new PreferredMembers(self, node.calls(), rpc, suspected, _ -> false, _ -> false), settings, time,
                 () -> false);
     }

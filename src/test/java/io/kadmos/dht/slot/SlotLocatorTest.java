@@ -10,6 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.message.Request.FindSlot;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.BootstrapRecord;
@@ -24,6 +26,8 @@ class SlotLocatorTest {
     private final PlayedCluster cluster = new PlayedCluster();
     private final LoneReplica others = new LoneReplica(_ -> new Response.Busy());
 
+    private final List<Id> askedForConfigurations = new ArrayList<>();
+
     @BeforeEach
     void form() {
         others.context.table().adopt(new BootstrapRecord(List.of(cluster.second), 1, cluster.context.table().space()));
@@ -32,7 +36,7 @@ class SlotLocatorTest {
     @Test
     void everyLookupBringsTheTransitionThatOtherNodesKnow() {
         cluster.successors.forEach(member -> locatorOf(member).register(cluster.village.server(member)));
-        SlotLocator locator = new SlotLocator(cluster.context.table(), cluster.membership);
+        SlotLocator locator = locator(cluster.context, cluster.membership);
         for (int epoch = 2; epoch <= 3; epoch++) {
             ConfigurationTransition next = new ConfigurationTransition(cluster.state(SLOT).current(),
                     new Configuration(epoch, cluster.present));
@@ -40,6 +44,20 @@ class SlotLocatorTest {
             locator.lookUpMembers(SLOT);
             cluster.pass(TICK);
             assertThat(cluster.state(SLOT).transition()).isEqualTo(next);
+        }
+    }
+
+    @Test
+    void fetchesOtherConfigurationsOnlyAfterALookupHasFoundANewerOne() {
+        cluster.successors.forEach(member -> locatorOf(member).register(cluster.village.server(member)));
+        SlotLocator locator = locator(cluster.context, cluster.membership);
+        others.context.table().learn(SLOT,
+                new ConfigurationTransition(cluster.state(SLOT).current(), new Configuration(2, cluster.present)));
+
+        for (int lookup = 0; lookup < 2; lookup++) {
+            locator.lookUpMembers(SLOT);
+            cluster.pass(TICK);
+            assertThat(askedForConfigurations).hasSize(1);
         }
     }
 
@@ -56,6 +74,11 @@ class SlotLocatorTest {
     }
 
     private SlotLocator locatorOf(Member member) {
-        return new SlotLocator(others.context.table(), cluster.village.membership(member));
+        return locator(others.context, cluster.village.membership(member));
+    }
+
+    private SlotLocator locator(SlotContext context, Membership membership) {
+        return new SlotLocator(context, membership,
+                new ConfigurationGossip(context, List::of, (to, _, _, _) -> askedForConfigurations.add(to.id())));
     }
 }
