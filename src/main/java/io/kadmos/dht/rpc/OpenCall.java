@@ -30,6 +30,7 @@ final class OpenCall implements Comparable<OpenCall> {
     private @Nullable Sending sending;
     private boolean arrived;
     private int sends;
+    private long sentNanos;
     private long timeoutNanos;
     private long dueNanos;
 
@@ -138,6 +139,21 @@ final class OpenCall implements Comparable<OpenCall> {
         arrived = hasArrived();
         sending = copy;
         sends++;
+        sentNanos = nowNanos;
+        waitLonger(nowNanos);
+    }
+
+    /**
+     * Whether nothing shows that a small request or its response is lost: the call has waited less than the longest
+     * wait, and no later call to the peer has overtaken it (RFC 8985).
+     */
+    boolean mayOnlyBeSlow() {
+        return leftInOneDatagram() && sends < RpcClient.QUICK_SENDS && timeoutNanos < RoundTripEstimator.CAP_NANOS
+                && !peer.hasAnsweredCallAfter(sentNanos);
+    }
+
+    /** Doubles the timeout, and waits that long for a response. */
+    void waitLonger(long nowNanos) {
         timeoutNanos = Math.min(Math.max(2 * timeoutNanos, peer.roundTrip().timeoutNanos()),
                 RoundTripEstimator.CAP_NANOS);
         long waitNanos = sends < RpcClient.QUICK_SENDS ? timeoutNanos : RoundTripEstimator.CAP_NANOS;

@@ -9,6 +9,7 @@ final class PeerTiming {
     private int inFlight;
     private boolean isOverdue;
     private long progressNanos;
+    private long newestAnsweredNanos;
 
     /** Seeds the estimate with the round-trip times measured for other peers (RFC 9040). */
     PeerTiming(RoundTripEstimator others) {
@@ -32,8 +33,14 @@ final class PeerTiming {
         isOverdue = true;
     }
 
-    void responded() {
+    void responded(long callBeganNanos) {
         isOverdue = false;
+        newestAnsweredNanos = Math.max(newestAnsweredNanos, callBeganNanos);
+    }
+
+    /** Whether the peer has responded to a call that began after this time. */
+    boolean hasAnsweredCallAfter(long nanos) {
+        return newestAnsweredNanos > nanos;
     }
 
     /** When the peer last accepted a record, or had no call in flight. */

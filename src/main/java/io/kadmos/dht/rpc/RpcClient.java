@@ -39,6 +39,7 @@ import io.kadmos.dht.runtime.EventLoop;
  * that estimate allows, and doubles the wait each time. After {@value #QUICK_SENDS} transmissions it uses the
  * longest wait. It never stops before the deadline, because unanswered calls count against the limit per peer, and
  * would lock out a peer that has returned.
+ * Unless a later response shows a loss, a retransmission before the longest wait needs {@link RetransmissionBudget}.
  * Duplicates are harmless: requests are idempotent, and the server caches recent responses.
  *
  * <p>
@@ -79,6 +80,7 @@ final class RpcClient {
     private final Alarm alarm;
     private final WaitingCalls waiting;
     private final PeerTimings peers = new PeerTimings();
+    private final RetransmissionBudget budget = new RetransmissionBudget();
     private Consumer<Contact> ignoredBy = node -> {};
     private long nextRequestId;
     private boolean closed;
@@ -171,6 +173,7 @@ final class RpcClient {
             loop.execute(() -> server.handleOwn(call.to(), request,
                     response -> loop.execute(() -> responded(call, response))));
         } else {
+            budget.callBegan();
             send(call, nowNanos());
         }
         recheck(call);
@@ -183,7 +186,7 @@ final class RpcClient {
             if (call.to().endpoint().equals(from.endpoint())) {
                 channel.prove(from.endpoint());
             }
-            call.peer().responded();
+            call.peer().responded(call.sinceNanos());
             if (small && call.wasSentOnce()) {
                 peers.responded(call.peer(), nowNanos() - call.sinceNanos());
             }
@@ -259,8 +262,12 @@ final class RpcClient {
                 call.peer().roundTrip().backOff(call.timeoutNanos());
             }
             call.peer().sentAgain();
-            send(call, nowNanos);
-            events.accept(new NodeEvent.Retransmitted());
+            if (call.mayOnlyBeSlow() && !budget.trySpend(nowNanos)) {
+                call.waitLonger(nowNanos);
+            } else {
+                send(call, nowNanos);
+                events.accept(new NodeEvent.Retransmitted());
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -86,5 +87,19 @@ class RetransmissionTest {
     private int sentAfter(Duration time) {
         stage.run(time);
         return stage.sent().size();
+    }
+
+    @Test
+    void repeatsOnlyAShareOfManyOverdueRequestsEarlyAndTheOthersAfterTheLongestWait() {
+        stage.wire(bob.contact().endpoint()).cut(true);
+        List<List<CallResult>> results = Stream.generate(() -> alice.ask(bob, PING, TIMEOUT)).limit(200).toList();
+
+        stage.run(Duration.ofMillis(250));
+        assertThat(alice.events(NodeEvent.Retransmitted.class)).hasSize(RetransmissionBudget.RESERVE);
+
+        stage.wire(bob.contact().endpoint()).cut(false);
+        stage.run(Duration.ofSeconds(4));
+        assertThat(results).allSatisfy(
+                result -> assertThat(result).singleElement().isInstanceOf(CallResult.Responded.class));
     }
 }
