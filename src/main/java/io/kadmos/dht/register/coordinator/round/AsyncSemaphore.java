@@ -1,14 +1,20 @@
 package io.kadmos.dht.register.coordinator.round;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Limits the number of concurrent operations. Further operations wait in a FIFO queue until their deadlines. Its main
+ * Limits the number of concurrent operations. Further operations wait in a queue until their deadlines. Its main
  * use is to limit the memory for values in flight to a gateway: each permit then represents a value of the maximum
- * size, and there are as many permits as fit in memory. Event loop only.
+ * size, and there are as many permits as fit in memory.
+ *
+ * <p>
+ * The oldest operation starts first, unless it has spent half of its time in the queue; then the newest does. Otherwise
+ * a lasting overload would start every operation just before its deadline, and none would succeed (protocol.md W10).
+ * Event loop only.
  */
 public final class AsyncSemaphore {
 
@@ -16,7 +22,7 @@ public final class AsyncSemaphore {
     public static final int MAX_WAITING = 4_096;
 
     private final int most;
-    private final Queue<Waiting> line = new ArrayDeque<>();
+    private final Deque<Waiting> line = new ArrayDeque<>();
     private int taken;
     private boolean isAdmitting;
 
@@ -29,10 +35,18 @@ public final class AsyncSemaphore {
     private static final class Waiting {
 
         private final Runnable task;
+        private final Deadline deadline;
+        private final Duration halfOfItsTime;
         private EventLoop.Timer waitLimit = () -> {};
 
-        private Waiting(Runnable task) {
+        private Waiting(Runnable task, Deadline deadline) {
             this.task = task;
+            this.deadline = deadline;
+            this.halfOfItsTime = deadline.share(2);
+        }
+
+        private boolean isLate() {
+            return deadline.remaining().compareTo(halfOfItsTime) < 0;
         }
     }
 
@@ -47,7 +61,7 @@ public final class AsyncSemaphore {
         } else if (line.size() >= MAX_WAITING) {
             refused.run();
         } else {
-            Waiting waiting = new Waiting(task);
+            Waiting waiting = new Waiting(task, deadline);
             waiting.waitLimit = deadline.whenPassed(() -> {
                 line.remove(waiting);
                 refused.run();
@@ -85,7 +99,7 @@ public final class AsyncSemaphore {
         isAdmitting = true;
         try {
             while (taken < most && !line.isEmpty()) {
-                Waiting next = line.remove();
+                Waiting next = line.getFirst().isLate() ? line.removeLast() : line.removeFirst();
                 taken++;
                 next.waitLimit.cancel();
                 next.task.run();

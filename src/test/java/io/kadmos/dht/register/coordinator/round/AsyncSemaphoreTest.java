@@ -96,6 +96,19 @@ final class AsyncSemaphoreTest {
         assertThat(ran).containsExactly("a", "b", "c");
     }
 
+    @Test
+    void admitsTheNewestOperationWhileTheOldestHasSpentHalfOfItsTime() {
+        List.of("a", "b", "c", "d").forEach(this::enter);
+        loop.run(Duration.ofMillis(1_000));
+        enter("e");
+        permits.release();
+        loop.run(Duration.ofMillis(1));
+        permits.release();
+        permits.release();
+
+        assertThat(ran).containsExactly("a", "b", "c", "e", "d");
+    }
+
     private void enter(String name) {
         permits.acquire(deadline, () -> ran.add(name), () -> ran.add(name + " refused"));
     }
