@@ -33,9 +33,10 @@ import io.kadmos.dht.rpc.CallResult;
  */
 final class Handshake {
 
-    static final int MAX_HANDSHAKES = 128;
+    /** A node announces a new state to all its peers at once, so this must exceed the size of a cluster. */
+    static final int MAX_HANDSHAKES = 1_024;
     /** Limit on handshakes triggered by incoming messages, so that replayed messages cannot crowd out the rest. */
-    static final int MAX_HEARD = MAX_HANDSHAKES / 2;
+    static final int MAX_HEARD = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
