@@ -2,6 +2,7 @@ package io.kadmos.dht.record;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -49,10 +50,17 @@ public record BootstrapRecord(List<Member> members, int replicationFactor, SlotS
 
     /** A slot's first configuration: the {@code replicationFactor} members closest to the slot's point. */
     public Configuration configuration(Slot slot) {
-        List<Member> closest = new ArrayList<>(members);
-        Comparator<Id> nearestFirst = slots.point(slot).nearestFirst();
-        closest.sort(Comparator.comparing(Member::node, nearestFirst));
-        return new Configuration(EPOCH, closest.subList(0, Math.min(replicationFactor, closest.size())));
+        Comparator<Member> nearestFirst = Comparator.comparing(Member::node, slots.point(slot).nearestFirst());
+        List<Member> closest = new ArrayList<>();
+        for (Member member : members) { // sorting all members for all slots would delay the start of a large cluster
+            if (closest.size() < replicationFactor || nearestFirst.compare(member, closest.getLast()) < 0) {
+                closest.add(-1 - Collections.binarySearch(closest, member, nearestFirst), member);
+            }
+            if (closest.size() > replicationFactor) {
+                closest.removeLast();
+            }
+        }
+        return new Configuration(EPOCH, closest);
     }
 
     /** The cluster ID: the hash of the bootstrap record without its features, independent of the cluster name. */
