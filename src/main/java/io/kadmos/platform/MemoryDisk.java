@@ -1,8 +1,10 @@
 package io.kadmos.platform;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ public final class MemoryDisk implements Disk {
     private final NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
     /** The overhead of an entry: two array headers and a tree node. */
     private static final int ENTRY_BYTES = 96;
+    private static final int NODE_BYTES = 40;
+    private final List<Copy> snapshots = new ArrayList<>();
 
     private final EventLoop loop;
     private final long maxBytes;
@@ -41,6 +45,9 @@ public final class MemoryDisk implements Disk {
                     ? entries.remove(edit.key())
                     : entries.put(edit.key(), edit.value());
             sum += size(edit.key(), edit.value()) - size(edit.key(), before);
+            for (Copy snapshot : snapshots) {
+                sum += snapshot.keepIfShown(edit.key(), before);
+            }
         }
         bytes = sum;
         edits += batch.size();
@@ -48,14 +55,61 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
+    public Snapshot snapshot() {
+        Copy copy = new Copy();
+        snapshots.add(copy);
+        bytes = bytes() + copy.keptBytes;
+        return copy;
+    }
+
+    /** Shares its keys and values with the disk. Its tree, and the values that only it has, count as used space. */
+    private final class Copy implements Snapshot {
+
+        private final NavigableMap<byte[], byte[]> copied = new TreeMap<>(entries);
+        private long keptBytes = (long) copied.size() * NODE_BYTES;
+
+        @SuppressWarnings("ReferenceEquality")
+        long keepIfShown(byte[] key, byte @Nullable [] replaced) {
+            long more = replaced != null && copied.get(key) == replaced ? replaced.length : 0;
+            keptBytes += more;
+            return more;
+        }
+
+        @Override
+        public void get(byte[] key, Consumer<Reading> reply) {
+            getFrom(copied, key, reply);
+        }
+
+        @Override
+        public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+            scanIn(copied.subMap(from, to), bounds, reply);
+        }
+
+        @Override
+        public void close() {
+            if (snapshots.remove(this)) {
+                bytes = bytes() - keptBytes;
+            }
+        }
+    }
+
+    @Override
     public void get(byte[] key, Consumer<Reading> reply) {
+        getFrom(entries, key, reply);
+    }
+
+    private static void getFrom(NavigableMap<byte[], byte[]> entries, byte[] key, Consumer<Reading> reply) {
         byte[] value = entries.get(key);
         reply.accept(value == null ? new Reading.Absent() : new Reading.Found(value));
     }
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
-        reply.accept(Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
+        scanIn(entries.subMap(from, to), bounds, reply);
+    }
+
+    private static void scanIn(SortedMap<byte[], byte[]> range, Bounds bounds, Consumer<Scanned> reply) {
+        reply.accept(Scanned.Entries.within(bounds, range.entrySet().stream()
                 .map(each -> new Entry(each.getKey(), each.getValue())).iterator()));
     }
 

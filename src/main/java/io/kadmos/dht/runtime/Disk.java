@@ -51,6 +51,25 @@ public interface Disk {
     }
 
     /**
+     * Fixes the contents as they are after every batch that was submitted so far, and before every later one. The disk
+     * cannot free what the snapshot shows, so the caller must close it.
+     */
+    Snapshot snapshot();
+
+    /** The contents of a disk at one point in the order of its batches. It does not survive a restart. */
+    interface Snapshot {
+
+        /** Like {@link Disk#get}. */
+        void get(byte[] key, Consumer<Reading> reply);
+
+        /** Like {@link Disk#scan}. */
+        void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply);
+
+        /** Frees the snapshot. A read that has not completed yet may find it unreadable. */
+        void close();
+    }
+
+    /**
      * Marks the disk so that versions without a format refuse to open it (protocol.md U3). The mark is durable
      * before any batch that is submitted later. A disk that no other process can open needs no mark.
      */

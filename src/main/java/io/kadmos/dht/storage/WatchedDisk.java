@@ -30,6 +30,7 @@ public final class WatchedDisk implements Disk {
     private final Deque<Unfinished> unfinished = new ArrayDeque<>();
     private final long readErrorToleranceSeconds;
     private final UnreadableRanges unreadable;
+    private final WriteHold hold = new WriteHold();
     private long seconds;
     private Health health = Health.HEALTHY;
 
@@ -90,10 +91,21 @@ public final class WatchedDisk implements Disk {
     @Override
     public void write(List<Edit> batch, Runnable durable) {
         Unfinished write = begin();
+        Runnable report = hold.pass(durable);
         disk.write(batch, () -> {
             end(write);
-            durable.run();
+            report.run();
         });
+    }
+
+    /** The hold on this disk's writes. */
+    public WriteHold hold() {
+        return hold;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return disk.snapshot();
     }
 
     @Override

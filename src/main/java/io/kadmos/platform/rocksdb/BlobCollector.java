@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -67,6 +68,9 @@ final class BlobCollector implements AutoCloseable {
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
     /** The size of the values that were replaced since the latest compaction of the references. */
     private final AtomicLong replacedBytes = new AtomicLong();
+    private final AtomicInteger snapshots = new AtomicInteger();
+    /** The size of the values that were replaced while a snapshot was open. */
+    private final AtomicLong keptBytes = new AtomicLong();
     private volatile long garbageBytes;
     /** The part of the garbage that is spread too thinly to be freed. */
     private volatile long residueBytes;
@@ -106,6 +110,21 @@ final class BlobCollector implements AutoCloseable {
     /** Records that committed batches have replaced or deleted values of this size. */
     void replaced(long bytes) {
         replacedBytes.addAndGet(bytes);
+        if (snapshots.get() > 0) {
+            keptBytes.addAndGet(bytes);
+        }
+    }
+
+    /** A snapshot keeps the values that are replaced from now on. */
+    void snapshotTaken() {
+        snapshots.incrementAndGet();
+    }
+
+    /** Counts the values that a snapshot may have kept as replaced again, so that another pass frees them. */
+    void snapshotReleased() {
+        long kept = snapshots.decrementAndGet() == 0 ? keptBytes.getAndSet(0) : keptBytes.get();
+        // Earlier garbage may have waited for the snapshot too.
+        replacedBytes.accumulateAndGet(Math.max(kept, garbageBytes > residueBytes ? 1 : 0), Math::max);
     }
 
     /** The size of the replaced values that no pass has seen yet. */
@@ -127,6 +146,9 @@ final class BlobCollector implements AutoCloseable {
         if (garbageBytes < LEAST_GARBAGE_BYTES) {
             return done(garbageBytes);
         }
+        if (snapshots.get() > 0) { // the snapshot would keep both the old and the moved values
+            return done(Math.min(residueBytes, garbageBytes));
+        }
         double usualShare = isExcessive ? TOLERATED_SHARE : CHEAP_SHARE;
         Set<Long> chosen = choose(isUrgent ? URGENT_SHARE : usualShare);
         if (chosen.isEmpty()) {
@@ -139,7 +161,7 @@ final class BlobCollector implements AutoCloseable {
         move(chosen, rewriter);
         compactReferences();
         long remaining = chosen.stream().filter(number -> file(number).exists()).count();
-        boolean isStuck = coversAllTables && remaining == chosen.size();
+        boolean isStuck = coversAllTables && remaining == chosen.size() && snapshots.get() == 0;
         coversAllTables = remaining == chosen.size();
         residueBytes = 0;
         return isStuck ? Result.STUCK : Result.MORE;

@@ -73,6 +73,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
             .newSingleThreadExecutor(Thread.ofPlatform().name("disk-scanner").factory());
     /** Keeps a late timer from taking a snapshot of a closed database. */
     private final Object scanLock = new Object();
+    private final RocksSnapshots snapshots;
     private final DiskMaintenance maintenance;
     private final FreeSpaceMonitor freeSpace;
     private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
@@ -98,6 +99,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
                         BODY_READERS, MAX_ROW_READERS));
         this.bodyReaders = readers("disk-body-reader-", BODY_READERS);
         this.batchReader = new BatchReader(store);
+        this.snapshots = new RocksSnapshots(store, files, writer, loop);
         this.maintenance = new DiskMaintenance(store, writer, freeSpace);
         maintenance.start();
     }
@@ -231,6 +233,11 @@ public final class RocksDisk implements Disk, AutoCloseable {
     }
 
     @Override
+    public Snapshot snapshot() {
+        return snapshots.take();
+    }
+
+    @Override
     public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
         writer.inOrder(() -> {
             Scanned salvaged = store.salvage(from, to, bounds);
@@ -287,7 +294,9 @@ public final class RocksDisk implements Disk, AutoCloseable {
         bodyReaders.close();
         batchReader.close();
         maintenance.close();
-        if (writer.close(CLOSE_TIMEOUT)) {
+        boolean hasFinished = writer.close(CLOSE_TIMEOUT);
+        snapshots.close();
+        if (hasFinished) {
             store.close();
         } else {
             LOG.warn("the disk is still writing after {}; the database is not closed and will recover as after a crash",

@@ -296,11 +296,31 @@ final class RocksStore implements AutoCloseable {
 
     /** Reads a value, from the disk if need be. */
     Reading read(byte[] key) {
+        return read(fromDisk, key);
+    }
+
+    /** Reads a value as it was when a snapshot was taken. */
+    Reading read(Snapshot snapshot, byte[] key) {
+        try (ReadOptions asItWas = new ReadOptions().setSnapshot(snapshot)) {
+            return read(asItWas, key);
+        }
+    }
+
+    private Reading read(ReadOptions how, byte[] key) {
         try {
-            return reading(database.get(fromDisk, key));
+            return reading(database.get(how, key));
         } catch (RocksDBException e) {
             return new Reading.Unreadable(describe(e));
         }
+    }
+
+    /** Fixes the committed contents. Compaction keeps them until the caller passes the snapshot to {@link #release}. */
+    Snapshot snapshot() {
+        return database.getSnapshot();
+    }
+
+    void release(Snapshot snapshot) {
+        database.releaseSnapshot(snapshot);
     }
 
     /**
@@ -331,24 +351,30 @@ final class RocksStore implements AutoCloseable {
      * entries in order, and must be called exactly once.
      */
     Supplier<Scanned> prepareScan(byte[] from, byte[] to, Bounds bounds, List<Edit> edits) {
-        Snapshot snapshot = database.getSnapshot();
+        Snapshot snapshot = snapshot();
         return () -> {
-            // Without the upper bound, RocksDB would scan all later deleted keys.
-            try (Slice end = new Slice(to);
-                    ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end).setSnapshot(snapshot);
-                    RocksIterator iterator = database.newIterator(upToTheEnd)) {
-                iterator.seek(from);
-                RocksRange range = new RocksRange(iterator);
-                Scanned scanned = Scanned.Entries.within(bounds,
-                        edits.isEmpty() ? range : new OverlaidRange(range, edits));
-                iterator.status();
-                return scanned;
-            } catch (RocksDBException e) {
-                return new Scanned.Unreadable(describe(e));
+            try {
+                return scan(snapshot, from, to, bounds, edits);
             } finally {
-                database.releaseSnapshot(snapshot);
+                release(snapshot);
             }
         };
+    }
+
+    /** Reads the entries of a range in a snapshot, with some edits applied to them. */
+    Scanned scan(Snapshot snapshot, byte[] from, byte[] to, Bounds bounds, List<Edit> edits) {
+        // Without the upper bound, RocksDB would scan all later deleted keys.
+        try (Slice end = new Slice(to);
+                ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end).setSnapshot(snapshot);
+                RocksIterator iterator = database.newIterator(upToTheEnd)) {
+            iterator.seek(from);
+            RocksRange range = new RocksRange(iterator);
+            Scanned scanned = Scanned.Entries.within(bounds, edits.isEmpty() ? range : new OverlaidRange(range, edits));
+            iterator.status();
+            return scanned;
+        } catch (RocksDBException e) {
+            return new Scanned.Unreadable(describe(e));
+        }
     }
 
     /** Reads what is still readable in a range with corrupt blocks; see {@link SalvagedRange}. */

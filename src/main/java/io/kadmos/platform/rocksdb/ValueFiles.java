@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.rocksdb.RocksDBException;
@@ -38,8 +39,9 @@ import io.kadmos.platform.files.PrivateFiles;
  * it twice, and would have to rewrite other values to free its space.
  *
  * <p>The entry in the body table is then empty, and an entry in the table {@code f} names the file. A file is durable
- * before the batch that refers to it, never changes afterwards, and is deleted after the batch that replaces it. So a
- * crash can only leave files without a reference, which the next start deletes. The row has the value's checksum.
+ * before the batch that refers to it, never changes afterwards, and is deleted after the batch that replaces it,
+ * once no snapshot needs it. So a crash can only leave files without a reference, which the next start deletes. The row
+ * has the value's checksum.
  *
  * <p>Any thread may read, but only the disk writer thread writes. Blocks.
  */
@@ -57,6 +59,7 @@ final class ValueFiles {
     private final Path directory;
     private final RocksStore store;
     private final AtomicLong bytes = new AtomicLong();
+    private final PinnedFiles pins = new PinnedFiles(this::delete);
     private boolean mayExist;
     private boolean isOn;
 
@@ -91,6 +94,11 @@ final class ValueFiles {
         mayExist = true;
     }
 
+    /** The files that snapshots need. */
+    PinnedFiles pins() {
+        return pins;
+    }
+
     /** The total length of the files. */
     long bytes() {
         return Math.max(0, bytes.get());
@@ -98,13 +106,18 @@ final class ValueFiles {
 
     /** Reads any entry of the database, from its file if it has one. */
     Reading read(byte[] key) {
+        return read(key, store::read);
+    }
+
+    /** Like the other {@code read}, from the entries of a snapshot whose files are pinned. */
+    Reading read(byte[] key, Function<byte[], Reading> entries) {
         Optional<Reference> tried = Optional.empty();
         for (boolean isRetry = false;; isRetry = true) {
-            Reading entry = store.read(key);
+            Reading entry = entries.apply(key);
             if (!BodyTable.contains(key) || !(entry instanceof Reading.Found(var value)) || value.length > 0) {
                 return entry;
             }
-            Optional<Reference> reference = reference(key);
+            Optional<Reference> reference = reference(key, entries);
             Reading content = reference.map(this::read)
                     .orElseGet(() -> new Reading.Unreadable("the reference to a value's file cannot be read"));
             if (content instanceof Reading.Found) {
@@ -167,7 +180,8 @@ final class ValueFiles {
             }
             byte[] key = edit.key();
             byte[] value = edit.value();
-            Optional<Reference> before = latest.computeIfAbsent(ByteBuffer.wrap(key), _ -> reference(key));
+            Optional<Reference> before = latest.computeIfAbsent(ByteBuffer.wrap(key),
+                    _ -> reference(key, store::read));
             Optional<Reference> after = Optional.empty();
             if (mayCreateFile && value != null && value.length >= MIN_BYTES) {
                 // No committed entry has had this sequence number, so none refers to the file.
@@ -206,10 +220,7 @@ final class ValueFiles {
 
         /** Returns whether there were any. */
         boolean deleteReplacedFiles() {
-            for (Reference each : replaced) {
-                delete(file(each.number));
-                bytes.addAndGet(-each.length);
-            }
+            replaced.forEach(pins::deleteWhenUnused);
             return !replaced.isEmpty();
         }
     }
@@ -222,6 +233,11 @@ final class ValueFiles {
             }
             out.force(false);
         }
+    }
+
+    private void delete(Reference replaced) {
+        delete(file(replaced.number));
+        bytes.addAndGet(-replaced.length);
     }
 
     private static void delete(Path file) {
@@ -271,8 +287,8 @@ final class ValueFiles {
     }
 
     /** Also empty if the reference is unreadable. Its file is then not deleted. */
-    private Optional<Reference> reference(byte[] key) {
-        return store.read(referenceKey(key)) instanceof Reading.Found(var entry)
+    private static Optional<Reference> reference(byte[] key, Function<byte[], Reading> entries) {
+        return entries.apply(referenceKey(key)) instanceof Reading.Found(var entry)
                 ? Optional.of(Reference.of(entry))
                 : Optional.empty();
     }

@@ -47,6 +47,11 @@ final class SlowDisk implements Disk {
     }
 
     @Override
+    public Snapshot snapshot() {
+        throw new AssertionError("no test of this disk takes a snapshot");
+    }
+
+    @Override
     public boolean isFull() {
         return false;
     }

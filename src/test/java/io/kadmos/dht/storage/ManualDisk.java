@@ -69,6 +69,11 @@ public final class ManualDisk implements Disk {
     }
 
     @Override
+    public Snapshot snapshot() {
+        throw new AssertionError("no test of this disk takes a snapshot");
+    }
+
+    @Override
     public boolean isFull() {
         return isFull;
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
 
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
@@ -67,6 +68,23 @@ final class BlobCollectorTest {
         for (int i = 1; i < VALUES; i += 2) {
             assertThat(((Reading.Found) store.read(key(i))).value()).isEqualTo(value(i));
         }
+    }
+
+    @Test
+    void noValueMovesDuringASnapshotAndAPassIsDueAfterIt() throws Exception {
+        delete(i -> i % 2 == 0);
+        Snapshot snapshot = store.snapshot();
+        store.blobs().snapshotTaken();
+        delete(i -> i % 4 == 1);
+        assertThat(collect()).isEqualTo(BlobCollector.Result.DONE);
+        assertThat(moved).isZero();
+        assertThat(((Reading.Found) store.read(snapshot, key(1))).value()).isEqualTo(value(1));
+
+        store.release(snapshot);
+        store.blobs().snapshotReleased();
+        assertThat(store.blobs().replacedBytes()).isGreaterThanOrEqualTo(8L * MIB);
+        collect();
+        assertThat(blobBytes()).isBetween(8L * MIB, 10L * MIB);
     }
 
     @Test

@@ -60,6 +60,22 @@ final class ValueFilesTest {
     }
 
     @Test
+    void aFileStaysExactlyAsLongAsASnapshotRefersToIt() throws Exception {
+        commit(put(KEY, 1), put(OTHER_KEY, 2));
+        PinnedFiles.Pin older = files.pins().pin(store.durableEdits());
+        commit(put(KEY, 3));
+        PinnedFiles.Pin newer = files.pins().pin(store.durableEdits());
+        commit(put(KEY, 4), new Edit(OTHER_KEY, null));
+        commit(put(KEY, 5));
+        assertThat(list()).as("the values 1, 2, 3 and 5").hasSize(4);
+
+        files.pins().unpin(newer);
+        assertThat(list()).as("the values 1, 2 and 5").hasSize(3);
+        files.pins().unpin(older);
+        assertOnlyValue(5);
+    }
+
+    @Test
     void aSmallerValueFreesTheFileWithoutWorkForTheCollector() throws Exception {
         commit(put(KEY, 1));
         commit(new Edit(KEY, new byte[ValueFiles.MIN_BYTES - 1], ValueFiles.MIN_BYTES));

@@ -27,7 +27,6 @@ import io.kadmos.simulation.faults.CorruptionLedger;
  */
 public final class SimulatedDisk {
 
-    private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
     private static final long LONGEST_READ_NANOS = 300_000;
     private static final long RETRY_NANOS = 500_000_000;
     /** A slow sync or a state transfer queues more batches than this. */
@@ -55,6 +54,7 @@ public final class SimulatedDisk {
     private long scansEndNanos;
     private int openScans;
     private int mostOpenScans;
+    private int openSnapshots;
     private @Nullable Snapshot snapshot;
     private @Nullable Session session;
 
@@ -78,6 +78,7 @@ public final class SimulatedDisk {
         volume.count(visible);
         openScans = 0;
         mostOpenScans = 0;
+        openSnapshots = 0;
         return session;
     }
 
@@ -273,6 +274,11 @@ public final class SimulatedDisk {
         return mostOpenScans;
     }
 
+    /** How many snapshots the running process has taken for backups, and not closed. */
+    public int openSnapshots() {
+        return openSnapshots;
+    }
+
     /** The contents that the running process can read. */
     public NavigableMap<RowName, byte[]> visible() {
         return Collections.unmodifiableNavigableMap(visible);
@@ -297,10 +303,6 @@ public final class SimulatedDisk {
 
     private boolean hasReadErrors(RowName from, RowName to) {
         return failing != null && failing.compareTo(from) >= 0 && failing.compareTo(to) < 0;
-    }
-
-    private boolean happens(double rate) {
-        return rate > 0 && random.nextDouble() < rate;
     }
 
     /** The disk as one process sees it. */
@@ -336,7 +338,7 @@ public final class SimulatedDisk {
             RowName name = new RowName(key);
             byte[] value = visible.get(name);
             Reading reading = value == null ? new Reading.Absent() : new Reading.Found(asRead(name, value));
-            if (name.row().isRecord() && happens(health.readErrorRate()) && ledger.mayCorrupt(name.row(), machine)) {
+            if (name.row().isRecord() && health.failsRead(random) && ledger.mayCorrupt(name.row(), machine)) {
                 reading = new Reading.Unreadable("simulated read error");
             }
             respondSoon(reading, reply);
@@ -349,7 +351,7 @@ public final class SimulatedDisk {
                     .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
                     .iterator());
             boolean unreadable = hasReadErrors(new RowName(from), new RowName(to))
-                    || (new RowName(from).isRecord() && happens(health.readErrorRate()));
+                    || (new RowName(from).isRecord() && health.failsRead(random));
             openScans++;
             mostOpenScans = Math.max(mostOpenScans, openScans);
             Scanned result = unreadable ? new Scanned.Unreadable("simulated read error") : found;
@@ -363,6 +365,13 @@ public final class SimulatedDisk {
                 scansEndNanos = Math.max(scansEndNanos, scheduler.nowNanos()) + rowNanos * found.entries().size();
                 after(scansEndNanos - scheduler.nowNanos(), () -> loop.execute(end));
             }
+        }
+
+        @Override
+        public Disk.Snapshot snapshot() {
+            openSnapshots++;
+            return new SimulatedSnapshot(new TreeMap<>(visible), () -> health.failsRead(random),
+                    task -> respondSoon(task, Runnable::run), () -> openSnapshots--);
         }
 
         @Override
@@ -406,7 +415,7 @@ public final class SimulatedDisk {
             }
             syncing = true;
             int batches = unsynced.size();
-            after(syncNanos(), () -> synced(batches));
+            after(health.syncNanos(random), () -> synced(batches));
         }
 
         private void synced(int batches) {
@@ -424,13 +433,6 @@ public final class SimulatedDisk {
             }
             syncing = false;
             sync();
-        }
-
-        private long syncNanos() {
-            if (happens(health.slowSyncRate())) {
-                return random.nextLong(LONGEST_SYNC_NANOS);
-            }
-            return (long) (health.sync().toNanos() * (0.25 - Math.log(1 - random.nextDouble())));
         }
     }
 }
