@@ -14,6 +14,7 @@ import io.kadmos.simulation.checkers.Attempt;
 import io.kadmos.simulation.checkers.Attempt.Outcome;
 import io.kadmos.simulation.checkers.LinearizabilityChecker;
 import io.kadmos.simulation.checkers.LinearizabilityChecker.Verdict;
+import io.kadmos.simulation.clients.BackupClients;
 import io.kadmos.simulation.clients.CounterClients;
 import io.kadmos.simulation.clients.ListingClients;
 import io.kadmos.simulation.clients.TransactionClients;
@@ -52,6 +53,7 @@ public final class Simulation {
     private final TransactionClients transactions;
     private final ListingClients listings;
     private final WatchClients subscribers;
+    private final BackupClients backups;
     /** The time after healing from which all nodes have a trusted clock. */
     private long certainFrom = Attempt.NEVER;
     /** The reads after healing that have neither succeeded nor been reported as a finding. */
@@ -68,6 +70,7 @@ public final class Simulation {
         this.transactions = new TransactionClients(world, cluster, workload, options);
         this.listings = new ListingClients(world, cluster, workload, options);
         this.subscribers = new WatchClients(world, cluster, workload, options);
+        this.backups = new BackupClients(world, cluster, workload, transactions.history(), options);
     }
 
     /** The result of a run. */
@@ -90,6 +93,12 @@ public final class Simulation {
         return this;
     }
 
+    /** Makes clients run many transactions, and take many backups, as they otherwise take a few in some seeds. */
+    public Simulation withBackups() {
+        backups.insist();
+        return withTransactions();
+    }
+
     public Report run() {
         if (options.snapshotsEmptyDisks()) {
             cluster.machines().forEach(machine -> machine.disk().takeSnapshot());
@@ -108,6 +117,7 @@ public final class Simulation {
         transactions.start();
         listings.start();
         subscribers.start();
+        backups.start();
         nemesis.start();
         cluster.nodes().releases().start();
         until(SAFETY_BOUND, () -> workload.isDone() && transactions.isDone());
@@ -115,6 +125,7 @@ public final class Simulation {
         transactions.stop();
         counters.stop();
         listings.stop();
+        backups.stop();
         cluster.nodes().releases().heal();
         nemesis.heal();
         subscribers.heal();
@@ -261,6 +272,7 @@ public final class Simulation {
     private Report judge() {
         cluster.nodes().releases().checkFormats();
         transactions.history().judge();
+        backups.judge();
         LinearizabilityChecker checker = new LinearizabilityChecker(cluster.expiryWindow(certainFrom));
         for (Key key : workload.history().keys()) {
             switch (checker.check(workload.history().of(key), cluster.invariants().traces(key))) {

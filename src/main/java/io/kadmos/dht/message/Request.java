@@ -1,5 +1,6 @@
 package io.kadmos.dht.message;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,8 @@ public sealed interface Request extends Message {
      */
     default boolean isReexecuted() {
         return this instanceof Query || this instanceof ListKeys || this instanceof SurveySlots
-                || this instanceof AskRoutingTable || this instanceof WatchKeys || this instanceof EndRound;
+                || this instanceof AskRoutingTable || this instanceof WatchKeys || this instanceof EndRound
+                || this instanceof ListSnapshot || this instanceof QuerySnapshot;
     }
 
     /** A request for the rows of one slot. {@link ListSlots} batches several of them. */
@@ -459,6 +461,49 @@ public sealed interface Request extends Message {
             silent = Bounds.atMost(MAX_BATCH, silent, "nodes");
         }
     }
+
+    /** A request that takes, reads or frees a snapshot for a backup (protocol.md §14). */
+    sealed interface SnapshotRequest extends Request {}
+
+    /**
+     * Asks a node to take a snapshot, and to reveal no later write until {@link KeepSnapshot} or a timeout (protocol.md
+     * K1). Response: {@link Response.WritesHeld}, or {@link Response.Declined} if the disk is full.
+     *
+     * @param expectedDigest the {@link SlotDigest#of digest} of the slots that the gateway expects the node to serve
+     */
+    record HoldWrites(long expectedDigest) implements SnapshotRequest {}
+
+    /**
+     * Ends the hold of a snapshot, and keeps the snapshot for another minute. Response: {@link Response.SnapshotKept},
+     * or {@link Response.NotActive} if the node does not have the snapshot, as after a hold that has timed out.
+     */
+    record KeepSnapshot(long snapshot) implements SnapshotRequest {}
+
+    /** Frees a snapshot, and ends its hold. Response: {@link Response.NotActive}, as for every unknown snapshot. */
+    record DropSnapshot(long snapshot) implements SnapshotRequest {}
+
+    /**
+     * Lists the next rows of a slot in a snapshot, as far as they have a client's key with a prefix (protocol.md K3).
+     * Response: {@link Response.SnapshotListed}, {@link Response.Corrupt} or {@link Response.NotActive}.
+     *
+     * @param after the list starts after this key; null for the start of the slot
+     * @param withRecords whether the rows include their records, unless those are large
+     */
+    record ListSnapshot(long snapshot, Slot slot, @Nullable Key after, String prefix, boolean withRecords)
+            implements
+                SnapshotRequest {
+
+        /** Checks the length of the prefix. */
+        public ListSnapshot {
+            Bounds.between(0, prefix.getBytes(StandardCharsets.UTF_8).length, Key.MAX_BYTES, "bytes of a prefix");
+        }
+    }
+
+    /**
+     * Reads a row of a snapshot. Response: {@link Response.Current}, {@link Response.Corrupt} or
+     * {@link Response.NotActive}.
+     */
+    record QuerySnapshot(long snapshot, Key key, Bodies bodies) implements SnapshotRequest {}
 
     /** Fetches another node's routing table for an operator. Response: {@link Response.RoutingTable}. */
     record AskRoutingTable() implements Request {}

@@ -81,6 +81,7 @@ final class RequestCodec {
             case Request.ReportUsage(var report) -> out.usage(report);
             case Request.ReportReads(var hashes) -> out.list(hashes, Writer::u64);
             case CheckUploads(var records, var silent) -> out.list(records, Writer::key).list(silent, Writer::id);
+            case Request.SnapshotRequest about -> SnapshotCodec.write(about, out);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
             case ForceRemoveDisks(var lost) -> out.list(lost, Writer::member);
@@ -133,15 +134,20 @@ final class RequestCodec {
             case REPORT_READS -> new Request.ReportReads(in.list(Request.MAX_BATCH, Reader::u64));
             case CHECK_UPLOADS ->
                 new CheckUploads(in.list(Request.MAX_BATCH, Reader::key), in.list(Request.MAX_BATCH, Reader::id));
+            case HOLD_WRITES, KEEP_SNAPSHOT, DROP_SNAPSHOT, LIST_SNAPSHOT, QUERY_SNAPSHOT ->
+                SnapshotCodec.read(type, in);
             case ASK_RELEASE -> new AskRelease(in.disk());
             case FORCE_REMOVE_DISKS -> new ForceRemoveDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());
             case LIST_SLOTS -> new ListSlots(in.list(ListSlots.MAX_REQUESTS, new SubrequestCodec()::read));
             case LIST_KEYS -> new ListKeys(new KeyRange(in.bytes(KeyRange.MAX_BYTES), in.bytes(KeyRange.MAX_BYTES),
                     in.bytes(KeyRange.MAX_BYTES), in.u16()), in.u16(), in.u64(), 0);
-            case WATCH_KEYS -> new WatchKeys(in.point(),
-                    new KeyPrefixes(in.list(KeyPrefixes.MOST, prefix -> prefix.bytes(Key.MAX_BYTES))), in.u64());
+            case WATCH_KEYS -> new WatchKeys(in.point(), readPrefixes(in), in.u64());
         };
+    }
+
+    private static KeyPrefixes readPrefixes(Reader in) {
+        return new KeyPrefixes(in.list(KeyPrefixes.MOST, prefix -> prefix.bytes(Key.MAX_BYTES)));
     }
 
     private static void writeDigest(Writer out, SlotDigest digest) {

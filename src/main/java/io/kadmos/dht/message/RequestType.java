@@ -46,7 +46,12 @@ public enum RequestType {
     CHECK_UPLOADS(0x21, "check-uploads"),
     REPORT_USAGE(0x22, "report-usage"),
     REPORT_READS(0x23, "report-reads"),
-    ACCEPT_IF(0x24, "accept-if");
+    ACCEPT_IF(0x24, "accept-if"),
+    HOLD_WRITES(0x25, "hold-writes"),
+    KEEP_SNAPSHOT(0x26, "keep-snapshot"),
+    DROP_SNAPSHOT(0x27, "drop-snapshot"),
+    LIST_SNAPSHOT(0x28, "list-snapshot"),
+    QUERY_SNAPSHOT(0x29, "query-snapshot");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -108,6 +113,11 @@ public enum RequestType {
             case Request.ListSlots _ -> LIST_SLOTS;
             case Request.ListKeys _ -> LIST_KEYS;
             case Request.WatchKeys _ -> WATCH_KEYS;
+            case Request.HoldWrites _ -> HOLD_WRITES;
+            case Request.KeepSnapshot _ -> KEEP_SNAPSHOT;
+            case Request.DropSnapshot _ -> DROP_SNAPSHOT;
+            case Request.ListSnapshot _ -> LIST_SNAPSHOT;
+            case Request.QuerySnapshot _ -> QUERY_SNAPSHOT;
         };
     }
 

@@ -21,6 +21,7 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.SnapshotRow;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.UsageReport;
 import io.kadmos.dht.status.RoutingReport;
@@ -427,10 +428,50 @@ public sealed interface Response extends Message {
     /** Response to {@link Request.ForceRemoveDisks}: the disks' write watermarks are durable (protocol.md B7). */
     record DisksForceRemoved() implements Response {}
 
+    /** A response that only a {@link Request.SnapshotRequest} gets. */
+    sealed interface SnapshotResponse extends Response {}
+
+    /**
+     * Response to {@link Request.HoldWrites}.
+     *
+     * @param snapshot a random number, so that a repeated request or a restart never reuses one
+     * @param served the slots that the node served when it took the snapshot, in ascending order; null if they are as
+     *     the gateway expects
+     */
+    record WritesHeld(long snapshot, @Nullable List<SlotEpoch> served) implements SnapshotResponse {
+
+        /** Copies the slots and checks their number. */
+        public WritesHeld {
+            served = served == null ? null : Bounds.atMost(Request.CompareSlots.MAX_SLOTS, served, "slots");
+        }
+    }
+
+    /** Response to {@link Request.KeepSnapshot}: the hold lasted until the first such request arrived. */
+    record SnapshotKept() implements SnapshotResponse {}
+
+    /**
+     * Response to {@link Request.ListSnapshot}: rows in row order, including tombstones.
+     *
+     * @param last the key after which the slot has more rows; otherwise null
+     */
+    record SnapshotListed(List<SnapshotRow> rows, @Nullable Key last) implements SnapshotResponse {
+
+        /** Maximum number of rows per response. */
+        public static final int MAX_ROWS = 1_024;
+
+        /** Copies the rows and checks their number. */
+        public SnapshotListed {
+            rows = Bounds.atMost(MAX_ROWS, rows, "rows");
+        }
+    }
+
     /** The reason why a replica rejected a request. The request changed nothing at the replica. */
     sealed interface Refusal extends Response {}
 
-    /** The condition of a {@link Request.AcceptIf} does not hold. An ordinary ACCEPT may still succeed. */
+    /**
+     * The condition of a {@link Request.AcceptIf} does not hold, although an ordinary ACCEPT may still succeed, or the
+     * disk has no space for the snapshot of a {@link Request.HoldWrites}.
+     */
     record Declined() implements Refusal {}
 
     /**

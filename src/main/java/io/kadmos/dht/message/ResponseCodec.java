@@ -90,6 +90,7 @@ final class ResponseCodec {
             case Storage(var report) -> out.storage(report);
             case Response.Usage(var report) -> out.usage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
+            case Response.SnapshotResponse about -> SnapshotCodec.write(about, out);
             case View view -> writeView(view, out);
             case Accepted(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
                 // These have no fields.
@@ -123,9 +124,7 @@ final class ResponseCodec {
             case SLOT_STATUSES -> new SlotStatuses(in.list(Request.MAX_BATCH, ResponseCodec::readStatus));
             case TRANSITIONS -> new Transitions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
             case PRE_COPIED -> new PreCopied(in.list(Request.MAX_BATCH, Reader::slot));
-            case STATE_TRANSFER_PAGE -> new StateTransferPage(in.flag(),
-                    in.list(StateTransferPage.MAX_ROWS, ResponseCodec::readRow),
-                    in.list(StateTransferPage.MAX_ROWS, Reader::key), in.flag(), ClosedTimestamp.NONE);
+            case STATE_TRANSFER_PAGE -> readTransferPage(in);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
             case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_REQUESTS, ResponseCodec::readResponseBody));
             case KEYS_LISTED -> readKeys(in);
@@ -140,6 +139,7 @@ final class ResponseCodec {
             case READS_RECORDED -> new Response.ReadsRecorded();
             case DOWNLOADING -> new Downloading(in.list(Request.MAX_BATCH, Reader::key));
             case RELEASED -> new Released();
+            case WRITES_HELD, SNAPSHOT_KEPT, SNAPSHOT_LISTED -> SnapshotCodec.read(type, in);
             case VIEW -> readView(in);
             case DISKS_FORCE_REMOVED -> new DisksForceRemoved();
             case PREEMPTED -> new Preempted(in.ballot());
@@ -149,6 +149,11 @@ final class ResponseCodec {
             case BUSY -> new Busy();
             case UNSUPPORTED -> new Unsupported();
         };
+    }
+
+    private static StateTransferPage readTransferPage(Reader in) {
+        return new StateTransferPage(in.flag(), in.list(StateTransferPage.MAX_ROWS, ResponseCodec::readRow),
+                in.list(StateTransferPage.MAX_ROWS, Reader::key), in.flag(), ClosedTimestamp.NONE);
     }
 
     private static KeysListed readKeys(Reader in) {

@@ -45,6 +45,9 @@ public enum ResponseType {
     DOWNLOADING(0xa0, "downloading"),
     USAGE(0xa1, "usage"),
     READS_RECORDED(0xa2, "reads-recorded"),
+    WRITES_HELD(0xa3, "writes-held"),
+    SNAPSHOT_KEPT(0xa4, "snapshot-kept"),
+    SNAPSHOT_LISTED(0xa5, "snapshot-listed"),
     PREEMPTED(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -112,6 +115,9 @@ public enum ResponseType {
             case Response.Released _ -> RELEASED;
             case Response.View _ -> VIEW;
             case Response.DisksForceRemoved _ -> DISKS_FORCE_REMOVED;
+            case Response.WritesHeld _ -> WRITES_HELD;
+            case Response.SnapshotKept _ -> SNAPSHOT_KEPT;
+            case Response.SnapshotListed _ -> SNAPSHOT_LISTED;
             case Response.Preempted _ -> PREEMPTED;
             case Response.WrongEpoch _ -> WRONG_EPOCH;
             case Response.NotActive _ -> NOT_ACTIVE;

@@ -13,7 +13,7 @@ import io.kadmos.dht.register.large.DownloadRun;
  * download is closed, the cluster keeps that version's chunks, even if the value is replaced. The caller must always
  * close the download. One thread at a time may use it.
  */
-public final class Download implements AutoCloseable {
+public final class Download implements ChunkSource {
 
     private final Node node;
     private final Manifest manifest;
@@ -41,7 +41,7 @@ public final class Download implements AutoCloseable {
         return run;
     }
 
-    /** Reads a chunk. Several reads may be in flight. The outcome comes within the timeout of the call. */
+    @Override
     public CompletableFuture<ChunkOutcome> chunk(int index, Call call) {
         return node.operate(refusal -> refusal, (running, done) -> run(running).chunk(index, call, done));
     }

@@ -188,6 +188,15 @@ public final class Node {
     }
 
     /**
+     * Takes a snapshot of the whole cluster, which the caller must close (protocol.md K1). The result is empty if that
+     * is impossible within the call's timeout. The last attempt may take up to 3 s longer.
+     */
+    public CompletableFuture<Optional<Snapshot>> snapshot(Call call) {
+        return operate(_ -> Optional.empty(), (node, done) -> node.snapshot(call,
+                taken -> done.accept(taken.map(snapshot -> new Snapshot(this, snapshot)))));
+    }
+
+    /**
      * Lists the first keys and folders of some key ranges (protocol.md R21). Completes within the call's timeout.
      *
      * @param limit maximum number of entries, 1 to 1,000

@@ -32,6 +32,8 @@ import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.DownloadRun;
 import io.kadmos.dht.register.large.UploadRun;
 import io.kadmos.dht.register.policy.PrefixUpkeep;
+import io.kadmos.dht.register.snapshot.ClusterSnapshot;
+import io.kadmos.dht.register.snapshot.SnapshotRun;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
@@ -106,6 +108,10 @@ final class NodeOperations {
 
     void list(KeyRanges asked, int limit, ListingDetail detail, Call call, Consumer<RangeOutcome> done) {
         ranges.list(asked, limit, detail, call, done);
+    }
+
+    void snapshot(Call call, Consumer<Optional<ClusterSnapshot>> done) {
+        new SnapshotRun(registers.gateway(), slots::compareConfigurations, call, done).start();
     }
 
     void watch(Subscription subscription) {

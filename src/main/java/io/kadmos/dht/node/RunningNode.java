@@ -24,6 +24,7 @@ import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.coordinator.round.PreferredMembers;
+import io.kadmos.dht.register.snapshot.SnapshotServer;
 import io.kadmos.dht.rpc.Rpc;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.DiskTrust;
@@ -103,6 +104,7 @@ final class RunningNode {
         slots.register(rpc);
         registers.register(rpc);
         report.register(rpc);
+        new SnapshotServer(context, disk).register(rpc);
     }
 
     private void connectMembership(HybridClock clock) {

@@ -1,6 +1,7 @@
 package io.kadmos.dht.register;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,13 +18,21 @@ import io.kadmos.dht.id.Key;
  * @param corrupt the keys in the range whose rows are corrupt on some member, including internal keys
  * @param hasGaps whether keys may be missing because too many members cannot read some of their rows
  * @param last the end of the range if the slot may have more keys; otherwise null
+ * @param values the values of the keys that need no read; only a page of a snapshot has any (protocol.md K3)
  */
-public record KeyPage(List<Key> keys, Set<Key> corrupt, boolean hasGaps, @Nullable Key last) implements ListOutcome {
+public record KeyPage(List<Key> keys, Set<Key> corrupt, boolean hasGaps, @Nullable Key last,
+        Map<Key, Read.Value> values) implements ListOutcome {
 
     /** Copies the keys. */
     public KeyPage {
         keys = List.copyOf(keys);
         corrupt = Set.copyOf(corrupt);
+        values = Map.copyOf(values);
+    }
+
+    /** A page without values. */
+    public KeyPage(List<Key> keys, Set<Key> corrupt, boolean hasGaps, @Nullable Key last) {
+        this(keys, corrupt, hasGaps, last, Map.of());
     }
 
     /** A page of listed keys, some of which are corrupt. */

@@ -14,7 +14,14 @@ import io.kadmos.dht.storage.Rows;
 /** What the classes of the slot packages share on one node. Event loop only. */
 public record SlotContext(SlotTable table, Rows rows, ClosedTimestamps closedTimestamps, MemberCalls calls,
         EventLoop loop,
-        RandomGenerator random, HybridClock clock, SlotSettings settings, Consumer<NodeEvent> events) {
+        RandomGenerator random, HybridClock clock, SlotSettings settings, Consumer<NodeEvent> events,
+        SealingDelay sealingDelay) {
+
+    /** The context of a node that has just started. */
+    public SlotContext(SlotTable table, Rows rows, ClosedTimestamps closedTimestamps, MemberCalls calls, EventLoop loop,
+            RandomGenerator random, HybridClock clock, SlotSettings settings, Consumer<NodeEvent> events) {
+        this(table, rows, closedTimestamps, calls, loop, random, clock, settings, events, new SealingDelay(loop));
+    }
 
     /** This node with its disk (protocol.md C2). */
     public Member self() {

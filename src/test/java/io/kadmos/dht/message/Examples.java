@@ -34,6 +34,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.SnapshotRow;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
@@ -109,6 +110,8 @@ final class Examples {
                 new Request.ReportUsage(USAGE),
                 new Request.ReportReads(List.of(0x0102030405060708L)),
                 new Request.CheckUploads(List.of(KEY), List.of(NODE)),
+                new Request.HoldWrites(0x0102030405060708L), new Request.KeepSnapshot(9), new Request.DropSnapshot(9),
+                new Request.ListSnapshot(9, SLOT, KEY, "a/", true), new Request.QuerySnapshot(9, KEY, Bodies.IF_SMALL),
                 new Request.AskRelease(DISK),
                 new Request.AskView(0x0102030405060708L),
                 new Request.ForceRemoveDisks(List.of(MEMBER)),
@@ -153,6 +156,8 @@ final class Examples {
                 new Response.Usage(USAGE), new Response.ReadsRecorded(), new Response.Released(),
                 new Response.View(0x0102030405060708L, true, List.of(MEMBER), List.of(NODE)),
                 new Response.DisksForceRemoved(),
+                new Response.WritesHeld(9, List.of(WHERE)), new Response.SnapshotKept(),
+                new Response.SnapshotListed(List.of(new SnapshotRow(KEY, BALLOT, new StoredRecord(HEADER, BODY))), KEY),
                 new Response.PathProbed(5),
                 new Response.SlotsListed(List.of(new Response.Busy())),
                 new Response.KeysListed(List.of(WHERE),
@@ -163,8 +168,7 @@ final class Examples {
                         List.of(WHERE), List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(HEADER, BODY)))))),
                 new Response.Preempted(BALLOT),
                 new Response.WrongEpoch(TRANSITION),
-                new Response.NotActive(),
-                new Response.Corrupt(),
+                new Response.NotActive(), new Response.Corrupt(),
                 new Response.Busy(),
                 new Response.Unsupported());
     }

@@ -36,6 +36,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.SnapshotRow;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
@@ -61,6 +62,9 @@ public final class RandomMessages {
     List<Message> ofEveryType() {
         List<Message> all = new ArrayList<>(requests());
         all.addAll(responses());
+        all.addAll(List.of(new Response.WritesHeld(random.nextLong(), maybe(() -> list(500, this::where))),
+                new Response.SnapshotKept(), new Response.SnapshotListed(
+                        list(4, () -> new SnapshotRow(key(), ballot(), maybe(this::stored))), maybe(this::key))));
         return all;
     }
 
@@ -102,6 +106,10 @@ public final class RandomMessages {
                 new Request.ReportStorage(storage()),
                 new Request.ReportUsage(usage()), new Request.ReportReads(list(5, random::nextLong)),
                 new Request.CheckUploads(list(5, this::key), list(5, this::id)),
+                new Request.HoldWrites(random.nextLong()), new Request.KeepSnapshot(random.nextLong()),
+                new Request.DropSnapshot(random.nextLong()),
+                new Request.ListSnapshot(random.nextLong(), slot(), maybe(this::key), text(9), random.nextBoolean()),
+                new Request.QuerySnapshot(random.nextLong(), key(), bodies()),
                 new Request.AskRelease(disk()),
                 new Request.AskView(random.nextLong()),
                 new Request.ForceRemoveDisks(list(Request.MAX_BATCH, this::member)),

@@ -21,7 +21,8 @@ final class TypeNamesTest {
                         "13 fetch-records", "14 compare-disk", "15 ask-routing-table", "16 survey-slots",
                         "17 give-up-disks", "18 probe-path", "19 list-slots", "1a list-keys", "1b follow-keys",
                         "1c ask-release", "1d ask-view", "1e end-round", "1f verify-row", "20 report-storage",
-                        "21 check-uploads", "22 report-usage", "23 report-reads", "24 accept-if");
+                        "21 check-uploads", "22 report-usage", "23 report-reads", "24 accept-if", "25 hold-writes",
+                        "26 keep-snapshot", "27 drop-snapshot", "28 list-snapshot", "29 query-snapshot");
     }
 
     @Test
@@ -33,7 +34,8 @@ final class TypeNamesTest {
                         "90 warm", "91 takeover-page", "92 records", "93 disk-seen", "94 routing-table",
                         "95 surveyed", "96 disks-given-up", "97 path-probed", "98 salvaged-rows", "99 slots-listed",
                         "9a keys-listed", "9b keys-changed", "9c released", "9d view", "9e round-ended", "9f storage",
-                        "a0 downloading", "a1 usage", "a2 reads-recorded", "e0 outbid",
+                        "a0 downloading", "a1 usage", "a2 reads-recorded", "a3 writes-held", "a4 snapshot-kept",
+                        "a5 snapshot-listed", "e0 outbid",
                         "e1 wrong-epoch", "e2 not-active", "e3 damaged", "e5 busy", "e6 unsupported",
                         "e7 declined");
     }

@@ -30,6 +30,7 @@ import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.checkers.Attempt;
 import io.kadmos.simulation.checkers.Attempt.Action;
 import io.kadmos.simulation.checkers.Attempt.Outcome;
+import io.kadmos.simulation.checkers.BackupChecker;
 import io.kadmos.simulation.checkers.History.Ongoing;
 import io.kadmos.simulation.checkers.SerializabilityChecker;
 import io.kadmos.simulation.checkers.SerializabilityChecker.Access;
@@ -52,6 +53,7 @@ public final class TransactionHistory {
     private final Workload workload;
     private final List<Key> accounts;
     private final List<Operation> operations = new ArrayList<>();
+    private final List<Pending> all = new ArrayList<>();
     private final Set<Pending> open = new LinkedHashSet<>();
     /** The values of requests that were reported as not applied. */
     private final Set<Access> refused = new HashSet<>();
@@ -85,6 +87,7 @@ public final class TransactionHistory {
     Pending begin(Transaction transaction) {
         Pending pending = new Pending(transaction, lastSeen);
         open.add(pending);
+        all.add(pending);
         return pending;
     }
 
@@ -96,6 +99,8 @@ public final class TransactionHistory {
         private final List<Access> compared;
         private final Map<Key, Ongoing> shared = new LinkedHashMap<>();
         private boolean mayBeApplied;
+        private long ackedAt = Attempt.NEVER;
+        private long refusedAt = Attempt.NEVER;
 
         private Pending(Transaction transaction, Map<Key, Version> expected) {
             this.transaction = transaction;
@@ -128,6 +133,7 @@ public final class TransactionHistory {
             Key key = transaction.then().getFirst().key();
             if (outcome instanceof Written written) {
                 open.remove(this);
+                ackedAt = now();
                 lastSeen.put(key, written.applied().version());
                 add(calledAt, now(), compared, writes());
             } else if (outcome instanceof PreconditionFailed(var current)) {
@@ -156,6 +162,7 @@ public final class TransactionHistory {
             add(calledAt, now(), reads, isThen ? writes() : List.of());
             if (isThen) {
                 open.remove(this);
+                ackedAt = now();
             } else {
                 refuse();
             }
@@ -163,6 +170,7 @@ public final class TransactionHistory {
 
         private void refuse() {
             open.remove(this);
+            refusedAt = now();
             refused.addAll(writes());
             shared.values().forEach(attempt -> attempt.end(new Outcome.NeverHappened()));
         }
@@ -226,6 +234,18 @@ public final class TransactionHistory {
 
     private long now() {
         return world.scheduler().nowNanos();
+    }
+
+    /** The attempts to write an account or a lock. The other keys have their own histories. */
+    List<BackupChecker.Write> writesOfAccounts() {
+        return all.stream().flatMap(request -> request.writes().stream().filter(write -> accounts.contains(write.key()))
+                .map(write -> new BackupChecker.Write(write.key(), write.value(), request, request.calledAt,
+                        request.ackedAt, request.refusedAt, false)))
+                .toList();
+    }
+
+    List<Key> accounts() {
+        return accounts;
     }
 
     /** The locks and transaction records that members still hold. */

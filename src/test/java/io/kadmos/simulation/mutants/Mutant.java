@@ -287,6 +287,12 @@ enum Mutant {
     /** A listing reports a locked record like any other. */
     LOCK_LISTED(Shape.LISTING_UNDER_A_LOCK, "register.coordinator.listing.LockListedMutant",
             "register.coordinator.listing.ListedKey#isLocked"),
+    /** A listing returns the body of a locked record. */
+    BODY_UNDER_LOCK(Shape.VALUES_UNDER_A_LOCK, "register.coordinator.listing.BodyUnderLockMutant",
+            "register.coordinator.listing.RangeResponses#isUnlocked"),
+    /** A listing returns a body whose ballot is not the proved one. */
+    BODY_OF_ANOTHER_BALLOT(Shape.ORDINARY, "register.coordinator.listing.BodyOfAnotherBallotMutant",
+            "register.coordinator.listing.RangeResponses#bodyOf"),
     /** A subscriber is told the locked record instead of the state under the lock. */
     LOCK_REPORTED(Shape.LOCK_OF_AN_ABSENT_KEY, "record.LockReportedMutant",
             "record.Summary#unlocked"),
@@ -360,6 +366,33 @@ enum Mutant {
     /** A result is stored under a key that version 0.5.0 does not read. */
     RESULT_MOVED(Shape.READ_BY_THE_RELEASE, "record.ResultMovedMutant",
             "record.TransactionKeys#ofResult"),
+    /** Nodes take their snapshots without holding their writes. */
+    SNAPSHOT_WITHOUT_HOLD(Shape.BUSY_BACKUPS, "storage.SnapshotWithoutHoldMutant",
+            "storage.WriteHold#begin"),
+    /** A backup reads one member's snapshot. */
+    IMAGE_OF_ONE(Shape.BACKUPS, "register.snapshot.ImageOfOneMutant",
+            "register.snapshot.SnapshotCalls#votes"),
+    /** A backup always has the value under a lock. */
+    LOCK_NOT_RESOLVED(Shape.BUSY_BACKUPS, "register.snapshot.LockNotResolvedMutant",
+            "register.snapshot.ClusterSnapshot#decide"),
+    /** A backup reads transaction records from the current rows. */
+    RECORD_READ_LIVE(Shape.BUSY_BACKUPS, "register.snapshot.RecordReadLiveMutant",
+            "register.snapshot.SnapshotServer#query"),
+    /** Each key of a transaction decides by its own quorum whether that has committed. */
+    DECIDED_TWICE(Shape.SNAPSHOT_OF_A_COMMIT, "register.snapshot.DecidedTwiceMutant",
+            "register.snapshot.ClusterSnapshot#decide"),
+    /** A node keeps the snapshot of a hold that has timed out. */
+    EXPIRED_HOLD_COUNTS(Shape.SNAPSHOT_BY_A_PAUSED_GATEWAY, "register.snapshot.ExpiredHoldCountsMutant",
+            "register.snapshot.SnapshotServer#timeOut"),
+    /** A hold lasts until its gateway ends it. */
+    HOLD_UNLIMITED(Shape.SNAPSHOT_BY_A_DEAD_GATEWAY, "register.snapshot.HoldUnlimitedMutant",
+            "register.snapshot.SnapshotServer#timeOut"),
+    /** A node that has lost a snapshot serves its current rows. */
+    SNAPSHOT_ID_IGNORED(Shape.RESTART_AFTER_A_SNAPSHOT, "register.snapshot.SnapshotIdIgnoredMutant",
+            "register.snapshot.SnapshotServer#find"),
+    /** A member's snapshot counts although it did not serve the slot in that epoch. */
+    SNAPSHOT_EPOCH_IGNORED(Shape.SNAPSHOT_BY_A_STALE_GATEWAY, "register.snapshot.SnapshotEpochIgnoredMutant",
+            "register.snapshot.NodeSnapshot#covers"),
     /** A member accepts early although it holds a newer record than the basis. */
     BASIS_IGNORED(Shape.INTERRUPTED, "register.replica.BasisIgnoredMutant",
             "register.replica.Acceptor#admitsEarly"),

@@ -19,6 +19,7 @@ import io.kadmos.dht.storage.StorageCases;
 import io.kadmos.simulation.Simulation;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.scenarios.BootstrapCoordinatorScenario;
+import io.kadmos.simulation.scenarios.BusyBackups;
 import io.kadmos.simulation.scenarios.ClockScenarios;
 import io.kadmos.simulation.scenarios.CompetingWritersScenario;
 import io.kadmos.simulation.scenarios.DiskScenarios;
@@ -31,6 +32,7 @@ import io.kadmos.simulation.scenarios.PolicyScenarios;
 import io.kadmos.simulation.scenarios.ReconfigurationScenarios;
 import io.kadmos.simulation.scenarios.RecoveryScenarios;
 import io.kadmos.simulation.scenarios.RetryScenarios;
+import io.kadmos.simulation.scenarios.SnapshotScenarios;
 import io.kadmos.simulation.scenarios.StragglerScenario;
 import io.kadmos.simulation.scenarios.TransactionScenarios;
 import io.kadmos.simulation.scenarios.UpgradeScenarios;
@@ -54,6 +56,20 @@ public enum Shape {
     /** Crashes, pauses and partitions, while clients run many transactions. */
     TRANSACTIONS(
             seed -> ending(new Simulation(SimulationOptions.interrupted(seed)).withTransactions().run().findings())),
+    /** Crashes, pauses and partitions, while clients run many transactions and take many backups. */
+    BACKUPS(seed -> ending(new Simulation(SimulationOptions.interrupted(seed)).withBackups().run().findings())),
+    /** Backups beside clients that never pause. */
+    BUSY_BACKUPS(BusyBackups::run),
+    /** The gateway of a backup has missed a reconfiguration. */
+    SNAPSHOT_BY_A_STALE_GATEWAY(SnapshotScenarios::staleGateway),
+    /** One member's snapshot has the commit of a transaction. */
+    SNAPSHOT_OF_A_COMMIT(SnapshotScenarios::commitInFlight),
+    /** The gateway is paused while the nodes hold their writes. */
+    SNAPSHOT_BY_A_PAUSED_GATEWAY(SnapshotScenarios::pausedGateway),
+    /** The gateway dies while the nodes hold their writes. */
+    SNAPSHOT_BY_A_DEAD_GATEWAY(SnapshotScenarios::deadGateway),
+    /** Most members restart during a backup. */
+    RESTART_AFTER_A_SNAPSHOT(SnapshotScenarios::restartAfterTheSnapshot),
     /** The far member of an early ACCEPT has a full disk. */
     EARLY_ON_A_FULL_DISK(RetryScenarios::earlyOnAFullDisk),
     /** The basis of an early ACCEPT is a leftover of an older epoch. */
@@ -72,7 +88,8 @@ public enum Shape {
     /** A conditional write meets the lock of a committed transaction. */
     CONDITION_UNDER_A_LOCK(TransactionScenarios::conditionUnderALock),
     /** A listing meets the lock of a committed transaction. */
-    LISTING_UNDER_A_LOCK(TransactionScenarios::listingUnderALock),
+    LISTING_UNDER_A_LOCK(TransactionScenarios::listingUnderALock), VALUES_UNDER_A_LOCK(
+            TransactionScenarios::valuesUnderALock),
     /** A TTL passes under the lock of a committed transaction. */
     EXPIRY_UNDER_A_LOCK(TransactionScenarios::expiryUnderALock),
     /** A gateway gets no response to a commit that succeeds. */

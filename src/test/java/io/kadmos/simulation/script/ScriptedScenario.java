@@ -222,6 +222,11 @@ public final class ScriptedScenario {
         scenario.network().conditions(new NetworkConditions(latency, 0, 0, 0, 0));
     }
 
+    /** Makes the network lose this share of all datagrams. */
+    public void loseDatagrams(double rate) {
+        scenario.network().conditions(new NetworkConditions(NetworkConditions.CALM.latency(), 0, rate, 0, 0));
+    }
+
     /** Restores normal latency; partitions remain. */
     public void fastNetwork() {
         scenario.network().conditions(NetworkConditions.CALM);

@@ -190,7 +190,9 @@ class ExtremeNumbersTest {
                 new Request.CheckUploads(List.of(new UploadId(new Version(1, 2), 3).recordKey()),
                         List.of(outsider.node())),
                 new Request.AskRelease(new DiskId(1, 2)),
-                new Request.AskView(-1),
+                new Request.AskView(-1), new Request.HoldWrites(1), new Request.KeepSnapshot(1),
+                new Request.DropSnapshot(1), new Request.ListSnapshot(1, SLOT, KEY, "", true),
+                new Request.QuerySnapshot(1, KEY, Bodies.ALWAYS),
                 new Request.ForceRemoveDisks(List.of(outsider)));
     }
 }

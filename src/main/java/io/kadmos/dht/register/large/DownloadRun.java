@@ -7,8 +7,6 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.ChunkOutcome;
 import io.kadmos.dht.register.LargeValueSettings;
-import io.kadmos.dht.register.NotApplied;
-import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 
 /**
@@ -37,13 +35,8 @@ public final class DownloadRun {
 
     /** Reads a chunk from any member that has it. */
     public void chunk(int index, Call call, Consumer<ChunkOutcome> done) {
-        int length = manifest.lengthOf(Objects.checkIndex(index, manifest.chunks()));
-        registers.readAnyCopy(manifest.upload().chunkKey(index), call, outcome -> done.accept(switch (outcome) {
-            case NotApplied notApplied -> notApplied;
-            case Read(var value) -> value.map(Read.Value::body).filter(chunk -> Chunks.length(chunk) == length)
-                    .<ChunkOutcome>map(chunk -> new ChunkOutcome.Found(chunk.value(), length))
-                    .orElseGet(ChunkOutcome.Missing::new);
-        }));
+        registers.readAnyCopy(manifest.upload().chunkKey(Objects.checkIndex(index, manifest.chunks())), call,
+                outcome -> done.accept(Chunks.outcome(manifest, index, outcome)));
     }
 
     /** Allows the chunks to be collected. */

@@ -37,7 +37,7 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
  *          2, a put, and 3, a delete: version, expiry u64, created u8, fencing token u64 or 0
  * </pre>
  */
-final class TransactionCodec {
+public final class TransactionCodec {
 
     private static final Body OPEN = body(ByteBuffer.allocate(1).put((byte) 0));
     /** Version 0.5.0 rejects this byte. It would read past the locks of 0x00, and remove those of 0x01. */
@@ -53,7 +53,8 @@ final class TransactionCodec {
         return isGuarded ? OPEN_WITH_GUARD : OPEN;
     }
 
-    static boolean isOpen(Body record) {
+    /** Whether a record is that of an undecided transaction. */
+    public static boolean isOpen(Body record) {
         return record.equals(OPEN) || isGuarded(record);
     }
 
@@ -79,7 +80,7 @@ final class TransactionCodec {
     }
 
     /** Reads the record of a committed transaction. */
-    static SequencedMap<Key, Optional<CommittedWrite>> readRecord(Body record) {
+    public static SequencedMap<Key, Optional<CommittedWrite>> readRecord(Body record) {
         ByteBuffer in = open(record);
         SequencedMap<Key, Optional<CommittedWrite>> keys = new LinkedHashMap<>();
         for (int left = in.getShort(); left > 0; left--) {

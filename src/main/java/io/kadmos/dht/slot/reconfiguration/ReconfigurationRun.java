@@ -84,7 +84,7 @@ final class ReconfigurationRun {
     void start() {
         lastProgress = context.loop().uptime();
         if (change.joiners().isEmpty()) {
-            new ReadableSlots(context, !change.departingMembers().isEmpty(), this::decide).find(slotEpochs(),
+            new ReadableSlots(context, !change.departingMembers().isEmpty(), this::decideAfterDelay).find(slotEpochs(),
                     change.present().stream().filter(change.staying()::contains).toList());
         } else if (Configuration.needsAll(change.next())
                 && slotEpochs().stream().anyMatch(where -> where.epoch() != BootstrapRecord.EPOCH)) {
@@ -113,6 +113,10 @@ final class ReconfigurationRun {
     /** Starts with the decision, because the slots are already sealed and a pre-copy would only prolong the pause. */
     void decide() {
         decide(change.slots());
+    }
+
+    private void decideAfterDelay(List<Slot> ready) {
+        context.sealingDelay().thenRun(() -> decide(ready));
     }
 
     private void decide(List<Slot> ready) {
@@ -147,9 +151,9 @@ final class ReconfigurationRun {
             lastProgress = now;
         }
         if (copiedSlots == change.slots().size()) {
-            decide();
+            decideAfterDelay(change.slots());
         } else if (now.minus(lastProgress).compareTo(PRE_COPY_TIMEOUT) > 0) {
-            decide(change.slots().stream().filter(copied::contains).toList());
+            decideAfterDelay(change.slots().stream().filter(copied::contains).toList());
         } else {
             context.loop().schedule(pause, this::preCopy);
             pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
