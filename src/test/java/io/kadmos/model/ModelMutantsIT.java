@@ -31,6 +31,7 @@ final class ModelMutantsIT {
             service.policy.Policy$History#maxBytes   | 79    | a history shrinks to its size
             dht.register.Written#replicas            | 18    | only changes are logged as applied
             service.policy.TransactionReview#review  | 1     | a value expires only as its writer or the present policy
+            platform.MemoryDisk#snapshot             | 1     | a consistent backup has the keys of one moment
             service.value.Lease#isOn                 | 60    | a lease ends with its lock
             service.api.WriteOptions#keepsExpiry     | 5     | a value expires only as its writer or the present policy
             service.api.Content#contentEncoding      | 0     | a value has the content type and encoding of its writer

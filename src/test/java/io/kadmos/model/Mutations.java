@@ -2,6 +2,7 @@ package io.kadmos.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import io.kadmos.access.Action;
@@ -14,6 +15,8 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.platform.MemoryDisk;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.CopyService;
 import io.kadmos.service.KeyValueService;
@@ -94,6 +97,26 @@ public final class Mutations {
     /** A PUT loses its Content-Encoding. */
     public static String contentEncoding(Content content) {
         return "";
+    }
+
+    /** A snapshot shows the current keys. */
+    public static Disk.Snapshot snapshot(MemoryDisk disk) {
+        return new Disk.Snapshot() {
+            @Override
+            public void get(byte[] key, Consumer<Disk.Reading> reply) {
+                disk.get(key, reply);
+            }
+
+            @Override
+            public void scan(byte[] from, byte[] to, Disk.Bounds bounds, Consumer<Disk.Scanned> reply) {
+                disk.scan(from, to, bounds, reply);
+            }
+
+            @Override
+            public void close() {
+                // It keeps nothing.
+            }
+        };
     }
 
     /** A transaction obeys no policy. */

@@ -122,7 +122,21 @@ record ReadRules(Exchange exchange) {
                                 || (value.origin().isCached() && exchange.policies.stream()
                                         .anyMatch(file -> file.of(key).type() == Mode.CACHE))),
                         "a backup is complete", key));
+        checkConsistency(exchange, values, lines.getLast().path("consistent").asBoolean());
         return values;
+    }
+
+    /** Exception: a backup omits what a cache may evict, and what has expired but was not removed yet. */
+    private static void checkConsistency(Exchange exchange, Map<String, Value> values, boolean isConsistent) {
+        require(!isConsistent || exchange.states.stream().map(state -> Exchange.inside(state, exchange.request.key()))
+                .anyMatch(state -> state.keySet().containsAll(values.keySet()) && state.entrySet().stream()
+                        .allMatch(each -> values.containsKey(each.getKey())
+                                ? values.get(each.getKey()).version().equals(each.getValue().version())
+                                : each.getValue().origin().isCached() || each.getValue().expiresAt() != null)),
+                "a consistent backup has the keys of one moment", exchange);
+        require(isConsistent || exchange.hasMetFault || exchange.isInterleaved
+                || exchange.atStart().values().stream().anyMatch(value -> value.origin().isLost()),
+                "an undisturbed backup is consistent", exchange);
     }
 
     private static String decode(JsonNode base64) {

@@ -5,6 +5,7 @@ import static org.mockito.Mockito.withSettings;
 
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -14,6 +15,7 @@ import org.mockito.stubbing.Answer;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.Snapshot;
 import io.kadmos.dht.node.Upload;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.Mutation;
@@ -56,6 +58,11 @@ final class StoreGate {
             if (READS.contains(name) || (name.equals("list") && invocation.getArgument(0) instanceof KeyRanges)) {
                 return hold(real, invocation, List.of(), false);
             }
+            if (name.equals("snapshot")) {
+                return hold(real, invocation, List.of(), false).thenApply(taken -> taken instanceof Optional<?> found
+                        ? found.map(snapshot -> around((Snapshot) snapshot))
+                        : Optional.empty());
+            }
             if (name.equals("transact")) {
                 return new GatedTransaction(await, call -> receiver.accept(call), invocation.getArgument(1))
                         .start(review -> real.transact(invocation.getArgument(0), review, invocation.getArgument(2)));
@@ -63,6 +70,12 @@ final class StoreGate {
             Object result = invoke(real, invocation);
             return result instanceof Upload upload ? around(upload, invocation.getArgument(0)) : result;
         });
+    }
+
+    private Snapshot around(Snapshot real) {
+        return proxy(Snapshot.class, invocation -> List.of("list", "get").contains(invocation.getMethod().getName())
+                ? hold(real, invocation, List.of(), false)
+                : invoke(real, invocation));
     }
 
     private Upload around(Upload real, Key key) {

@@ -34,7 +34,7 @@ record Wire(Exchange exchange, String run, String backup) {
             case LEASE -> List.of("lease");
             case RENEW -> List.of("renew=" + exchange.lease);
             case RELEASE -> List.of("unlock=" + exchange.lease);
-            case EXPORT -> List.of("prefix=" + request.key(), "partial");
+            case EXPORT -> List.of("prefix=" + request.key(), "partial", "reportConsistency");
             case IMPORT -> List.of("existing=" + (request.keepsExisting() ? "keep" : "replace"));
             default -> List.<String>of();
         });

@@ -10,6 +10,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +49,11 @@ final class ReleaseUpgradeIT {
             try (Phase phase = new Phase("upgrade and rollback", cluster);
                     GuardedTransfers transfers = new GuardedTransfers(cluster)) {
                 roll(cluster, current, () -> awaitGuardedTransfers(cluster, transfers));
+                String backup = export(cluster.nodes().getFirst());
+                assertThat(backup).endsWith("\"consistent\":true}\n");
                 roll(cluster, previous, () -> awaitGuardedTransfers(cluster, transfers));
+                await("the import of a newer backup").atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
+                        .until(() -> cluster.nodes().getFirst().post("/cluster/import", backup).statusCode() == 200);
                 phase.end();
                 System.out.println(phase);
             }
@@ -108,7 +113,16 @@ final class ReleaseUpgradeIT {
         }
         if (!upgraded.isEmpty()) {
             transfers.awaitProgress();
+            assertThat(export(upgraded.getFirst())).as("a snapshot needs a majority of upgraded nodes")
+                    .endsWith("{\"keys\":1,\"consistent\":" + (upgraded.size() > 1) + "}\n");
         }
+    }
+
+    private static String export(ProcessNode node) {
+        return await().atMost(TIMEOUT).until(() -> node.send(
+                node.request("/cluster/export?prefix=large&reportConsistency").timeout(TIMEOUT),
+                BodyHandlers.ofString())
+                .body(), Objects::nonNull);
     }
 
     private static Release previousRelease() throws Exception {

@@ -67,10 +67,11 @@ final class BackupController {
         if (!includesCaches && backups.hasCaches(prefix)) {
             response.setHeader("Kadmos-Caches", "omitted");
         }
+        Backups.Options options = new Backups.Options(prefix, includesCaches, query.flag(Parameter.REPORT_CONSISTENCY));
         boolean succeeded = false;
         try {
             succeeded = spools.send(request, response,
-                    out -> backups.exportTo(client(request, true), prefix, includesCaches,
+                    out -> backups.exportTo(client(request, true), options,
                             header -> open(header, request, response, out))
                             || mayBePartial);
         } catch (Problem problem) {

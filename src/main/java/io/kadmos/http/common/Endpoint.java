@@ -25,6 +25,7 @@ import static io.kadmos.http.common.Parameter.NODE;
 import static io.kadmos.http.common.Parameter.PARTIAL;
 import static io.kadmos.http.common.Parameter.PREFIX;
 import static io.kadmos.http.common.Parameter.RENEW;
+import static io.kadmos.http.common.Parameter.REPORT_CONSISTENCY;
 import static io.kadmos.http.common.Parameter.RESET;
 import static io.kadmos.http.common.Parameter.SINCE;
 import static io.kadmos.http.common.Parameter.TOUCH;
@@ -110,7 +111,7 @@ public enum Endpoint {
     /** The list of corrupt values. */
     DAMAGED("GET", "/cluster/damaged", reads().honours(FROM)),
     /** A backup. */
-    EXPORT("GET", "/cluster/export", reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES)),
+    EXPORT("GET", "/cluster/export", reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES).gained(REPORT_CONSISTENCY)),
     /** A restore. */
     IMPORT("POST", "/cluster/import", writes().honours(EXISTING)),
     /** The removal of this node. */

@@ -67,6 +67,8 @@ public enum Parameter {
     LAST_EVENT_ID("lastEventId", Role.HARMLESS),
     /** {@code ?includeCaches}. */
     INCLUDE_CACHES("includeCaches", Role.HARMLESS),
+    /** {@code ?reportConsistency}. */
+    REPORT_CONSISTENCY("reportConsistency", Role.HARMLESS),
     /** {@code ?id}. */
     ID("id", Role.HARMLESS),
     /** {@code ?from}. */

@@ -106,7 +106,8 @@ public record BackupFormat(KeyNames keys, int maxValueBytes) {
         return line(Map.of("aborted", reason));
     }
 
-    byte[] end(End end) {
+    /** The last line. Scripts expect no further field there, so it has {@code consistent} only if that is not null. */
+    byte[] end(End end, @Nullable Boolean consistent) {
         Map<String, Object> members = new LinkedHashMap<>();
         members.put("keys", end.keys());
         if (end.missing() > 0) {
@@ -115,6 +116,9 @@ public record BackupFormat(KeyNames keys, int maxValueBytes) {
         }
         if (!end.gaps().isEmpty()) {
             members.put("gaps", end.gaps());
+        }
+        if (consistent != null) {
+            members.put("consistent", consistent);
         }
         return line(members);
     }

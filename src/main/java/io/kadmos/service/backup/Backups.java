@@ -68,6 +68,13 @@ public final class Backups {
         this.values = values;
     }
 
+    /**
+     * What an export includes.
+     *
+     * @param reportsConsistency whether the last line says if all keys were read from one snapshot
+     */
+    public record Options(String prefix, boolean includesCaches, boolean reportsConsistency) {}
+
     /** Opens the stream that an export writes to. */
     @FunctionalInterface
     public interface Opening {
@@ -83,16 +90,14 @@ public final class Backups {
      * @return whether the backup has every key; if not, its last line says what is missing
      * @throws Problem if the export failed before its last line
      */
-    public boolean exportTo(Requester client, String prefix, boolean includesCaches, Opening opening)
-            throws IOException {
+    public boolean exportTo(Requester client, Options options, Opening opening) throws IOException {
         enter(exporting, client, "export");
         try {
             NodeStatus status = cluster.status();
             Header header = new Header(status.clusterName(), clusterId(status).toString(), Instant.now());
             LOG.debug("export started");
             OutputStream out = opening.open(header);
-            Export export = new Export(source(client, prefix, includesCaches), format, values, out);
-            long keys = export.write(header, status.slots().total());
+            Export export = write(client, options, header, status.slots().total(), out);
             out.close();
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
             if (!isWhole) {
@@ -101,13 +106,28 @@ public final class Backups {
                                 + " /cluster/damaged",
                         export.missing(), export.gaps().size());
             }
-            LOG.debug("export complete: keys={}", keys); // an export changes nothing
             return isWhole;
         } catch (Problem problem) {
             LOG.warn("export failed: {}", problem.getMessage());
             throw problem;
         } finally {
             exporting.compareAndSet(client, null);
+        }
+    }
+
+    private Export write(Requester client, Options options, Header header, int slots, OutputStream out)
+            throws IOException {
+        try (SnapshotSource source = new SnapshotSource(source(client, options.prefix(), options.includesCaches()),
+                largeValues, client, options.prefix())) {
+            boolean hadSnapshot = source.isConsistent();
+            Export export = new Export(source, format, values, out);
+            long keys = export.write(header, slots, options.reportsConsistency());
+            if (hadSnapshot && !source.isConsistent()) {
+                LOG.warn("export is not consistent: it could not read its snapshot, and continued key by key; nodes"
+                        + " have restarted or run out of space, values are corrupt, or the client has stalled");
+            }
+            LOG.debug("export complete: keys={}", keys); // an export changes nothing
+            return export;
         }
     }
 

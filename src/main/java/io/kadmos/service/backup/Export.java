@@ -21,10 +21,10 @@ import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Header;
 
 /**
- * Writes a backup. For each slot it lists the keys of a majority of the replicas, then reads each key as a client does.
- * Every value was current at some moment of the export; keys written concurrently may be missing. Corrupt keys are
- * omitted and reported in the last line. Only values in flight are held in memory, so a slow reader slows the export
- * down. Not thread-safe.
+ * Writes a backup. For each slot it lists the keys, and reads those whose values the page lacks. Its source reads from
+ * a snapshot if it can. Otherwise every value was current at some moment of the export, and keys written concurrently
+ * may be missing. Corrupt keys are omitted and reported in the last line. Only pages and values in flight are held in
+ * memory, so a slow reader slows the export down. Not thread-safe.
  */
 final class Export {
 
@@ -69,6 +69,11 @@ final class Export {
         /** Reads a key that has a corrupt copy, without retries. @throws Problem if it cannot be read */
         Optional<Value> getDamaged(Key key);
 
+        /** Whether everything that was read so far belongs to one snapshot. Once false, it stays false. */
+        default boolean isConsistent() {
+            return false;
+        }
+
         /** Whether a value belongs in the backup. */
         boolean includes(Key key, Value value);
 
@@ -77,7 +82,7 @@ final class Export {
     }
 
     /** Writes the whole backup and returns the number of keys. @throws Problem of an operation that failed */
-    long write(Header header, int slots) throws IOException {
+    long write(Header header, int slots, boolean reportsConsistency) throws IOException {
         out.write(format.header(header));
         try (Pipeline<Found> values = new Pipeline<>(most * SMALL_READS, this::write);
                 Pipeline<Page> pages = new Pipeline<>(PAGES_IN_FLIGHT, page -> read(page, values))) {
@@ -87,7 +92,8 @@ final class Export {
             }
             pages.finish();
             values.finish();
-            out.write(format.end(new End(written, missing, damaged, List.copyOf(gaps))));
+            out.write(format.end(new End(written, missing, damaged, List.copyOf(gaps)),
+                    reportsConsistency ? source.isConsistent() : null));
         } catch (Problem problem) {
             out.write(format.broken(new Broken(String.valueOf(problem.getMessage()))));
             out.flush();
@@ -111,7 +117,12 @@ final class Export {
     private record Found(Key key, Optional<Value> value, Result result) {}
 
     private enum Result {
-        READ, CORRUPT,
+        /** The value came with its page. */
+        LISTED,
+        /** A read has found the value, or none. */
+        READ,
+        /** Too many copies are corrupt. */
+        CORRUPT,
         /** The value exceeded the memory that its read had reserved, and was dropped. */
         TOO_LARGE
     }
@@ -132,7 +143,10 @@ final class Export {
 
     private void read(KeyPage page, Pipeline<Found> values) throws IOException {
         for (Key key : page.keys()) {
-            if (page.corrupt().contains(key)) {
+            Value listed = page.values().get(key);
+            if (listed != null) {
+                values.addResult(new Found(key, Optional.of(listed), Result.LISTED));
+            } else if (page.corrupt().contains(key)) {
                 values.add(SMALL_READS, () -> readDamaged(key));
             } else if (smallValuesInARow >= SMALL_RUN) {
                 values.add(() -> readSmall(key));
@@ -175,15 +189,42 @@ final class Export {
         }
         boolean isLarge = found.value().filter(value -> Manifest.isIn(value.body()))
                 .filter(value -> source.includes(found.key(), value)).isPresent();
-        Optional<Value> read = isLarge || found.result() == Result.TOO_LARGE ? readAgain(found.key()) : found.value();
-        smallValuesInARow = read.map(Export::isSmall).orElse(true) ? smallValuesInARow + 1 : 0;
-        Optional<Value> value = read.filter(each -> source.includes(found.key(), each));
-        Optional<Manifest> manifest = value.flatMap(each -> Manifest.of(each.body()));
-        if (manifest.isPresent()) {
-            writeLarge(found.key(), value.orElseThrow(), manifest.get());
-        } else if (value.isPresent()) {
-            out.write(format.entry(found.key(), value.get()));
+        if (isLarge || found.result() == Result.TOO_LARGE) {
+            smallValuesInARow = isLarge ? smallValuesInARow : 0;
+            readAndWrite(found.key());
+            return;
+        }
+        if (found.result() != Result.LISTED) {
+            smallValuesInARow = found.value().map(Export::isSmall).orElse(true) ? smallValuesInARow + 1 : 0;
+        }
+        if (found.value().filter(value -> !Manifest.isIn(value.body())).isPresent()) {
+            writeSmall(found.key(), found.value().get());
+        }
+    }
+
+    private void writeSmall(Key key, Value value) throws IOException {
+        if (source.includes(key, value)) {
+            out.write(format.entry(key, value));
             written++;
+        }
+    }
+
+    /** If the snapshot is lost within a large value, the current value follows the aborted one. */
+    private void readAndWrite(Key key) throws IOException {
+        boolean isOfSnapshot = source.isConsistent();
+        Value value = readAgain(key).orElse(null);
+        if (value == null) {
+            return;
+        }
+        Manifest manifest = Manifest.of(value.body()).orElse(null);
+        if (manifest == null) {
+            writeSmall(key, value);
+        } else if (source.includes(key, value) && !writeLarge(key, value, manifest)) {
+            if (isOfSnapshot) {
+                readAndWrite(key);
+            } else {
+                omit(key);
+            }
         }
     }
 
@@ -196,7 +237,8 @@ final class Export {
         }
     }
 
-    private void writeLarge(Key key, Value value, Manifest manifest) throws IOException {
+    /** Returns false if the value had to be aborted. */
+    private boolean writeLarge(Key key, Value value, Manifest manifest) throws IOException {
         if (!hasLargeValues) {
             out.write(format.secondVersion());
             hasLargeValues = true;
@@ -205,12 +247,13 @@ final class Export {
         try {
             source.download(manifest, (bytes, offset, length) -> out.write(format.chunk(bytes, offset, length)));
             written++;
+            return true;
         } catch (Problem problem) {
             if (problem.isDenial()) {
                 throw problem;
             }
             out.write(format.aborted(String.valueOf(problem.getMessage())));
-            omit(key);
+            return false;
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,11 +48,21 @@ final class Pipeline<T> implements AutoCloseable {
 
     /** Starts a task. @throws Problem of an earlier task */
     void add(int weight, Callable<T> task) throws IOException {
+        reserve(weight);
+        inFlight.add(new Running<>(threads.submit(task), weight));
+    }
+
+    /** Queues a result of weight 1 that needs no task. @throws Problem of an earlier task */
+    void addResult(T result) throws IOException {
+        reserve(1);
+        inFlight.add(new Running<>(CompletableFuture.completedFuture(result), 1));
+    }
+
+    private void reserve(int weight) throws IOException {
         while (weight > freeWeight && !inFlight.isEmpty()) {
             takeOldest();
         }
         freeWeight -= weight;
-        inFlight.add(new Running<>(threads.submit(task), weight));
     }
 
     /** Waits for all tasks. @throws Problem of one of them */

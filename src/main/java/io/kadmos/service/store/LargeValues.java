@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Download;
+import io.kadmos.dht.node.ChunkSource;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.node.Snapshot;
 import io.kadmos.dht.node.Upload;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
@@ -132,7 +133,16 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
             sink.write(value.value().array(), start, end - start);
             return;
         }
-        try (Chunks chunks = new Chunks(requester, manifest, start, end)) {
+        copy(new Chunks(requester, manifest, node.download(manifest), start, end), sink);
+    }
+
+    /** Like the other {@code read}, for a whole large value of a snapshot. */
+    public void read(Requester requester, Snapshot snapshot, Manifest manifest, ValueSink sink) throws IOException {
+        copy(new Chunks(requester, manifest, snapshot.download(manifest), 0, manifest.length()), sink);
+    }
+
+    private static void copy(Chunks chunks, ValueSink sink) throws IOException {
+        try (chunks) {
             while (chunks.advance()) {
                 sink.write(chunks.current.array(), chunks.current.position(), chunks.current.remaining());
             }
@@ -144,7 +154,8 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
      * memory first, and the memory that only downloads may use prevents a deadlock.
      */
     public InputStream open(Requester requester, Body value) {
-        return Manifest.of(value).<InputStream>map(manifest -> new Chunks(requester, manifest, 0, manifest.length()))
+        return Manifest.of(value)
+                .<InputStream>map(large -> new Chunks(requester, large, node.download(large), 0, large.length()))
                 .orElseGet(() -> new ByteArrayInputStream(value.value().array()));
     }
 
@@ -152,7 +163,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
     private final class Chunks extends BulkInputStream {
 
         private final Requester requester;
-        private final Download download;
+        private final ChunkSource download;
         private final int chunkBytes;
         private final int end;
         private @Nullable Window<ChunkOutcome> window;
@@ -160,9 +171,9 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
         private int position;
         private int requested;
 
-        Chunks(Requester requester, Manifest manifest, int start, int end) {
+        Chunks(Requester requester, Manifest manifest, ChunkSource download, int start, int end) {
             this.requester = requester;
-            this.download = node.download(manifest);
+            this.download = download;
             this.chunkBytes = manifest.chunkBytes();
             this.end = end;
             this.position = start;

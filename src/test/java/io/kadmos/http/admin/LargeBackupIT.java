@@ -117,6 +117,13 @@ final class LargeBackupIT {
         assertThat(gateway.get("/kv/large").body()).isEqualTo("small");
     }
 
+    @Test
+    void theLastLineSaysThatTheBackupIsConsistentOnlyOnRequest() {
+        assertThat(gateway.get("/cluster/export?reportConsistency").body())
+                .endsWith("{\"keys\":1,\"consistent\":true}\n");
+        assertThat(gateway.get("/cluster/export?reportConsistency=false").body()).endsWith("{\"keys\":1}\n");
+    }
+
     private void assertRejected(String cause) {
         gateway.put("/kv/large", "small");
         HttpResponse<String> response = restore();

@@ -13,7 +13,9 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.Read.Value;
@@ -48,7 +51,8 @@ final class ExportTest {
 
     @Test
     void writesEveryValueOfEveryPageOfEverySlotAndTheirNumber() throws IOException {
-        assertThat(new Export(new Shelf(), format, 4, out).write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        assertThat(new Export(new Shelf(), format, 4, out).write(HEADER, SLOTS, false))
+                .isEqualTo(SLOTS * KEYS_OF_A_SLOT);
         List<String> lines = lines();
         assertThat(lines.getFirst() + "\n").isEqualTo(new String(format.header(HEADER), UTF_8));
         assertThat(lines.subList(1, lines.size() - 1)).isEqualTo(IntStream.range(0, SLOTS).boxed()
@@ -66,7 +70,7 @@ final class ExportTest {
                 return key.text().endsWith("-0") ? Optional.of(value(key)) : Optional.empty();
             }
         };
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS)).isEqualTo(SLOTS);
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false)).isEqualTo(SLOTS);
     }
 
     @Test
@@ -87,7 +91,7 @@ final class ExportTest {
             }
         };
         Export export = new Export(shelf, format, 4, out);
-        assertThat(export.write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
+        assertThat(export.write(HEADER, SLOTS, false)).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
         assertThat(export.missing()).isOne();
         assertThat(lines().getLast()).isEqualTo("{\"keys\":319,\"missing\":1,\"damaged\":[\"3-1\"]}");
         assertThat(format.parse(BackupFormat.read(new ByteArrayInputStream(lines().getLast().getBytes(UTF_8)))))
@@ -105,7 +109,8 @@ final class ExportTest {
                 return super.list(slot, after);
             }
         };
-        assertThatThrownBy(() -> new Export(shelf, format, 4, out).write(HEADER, SLOTS)).hasMessage("no majority");
+        assertThatThrownBy(() -> new Export(shelf, format, 4, out).write(HEADER, SLOTS, false))
+                .hasMessage("no majority");
         assertThat(lines().getLast()).isEqualTo("{\"error\":\"no majority\"}");
     }
 
@@ -127,7 +132,7 @@ final class ExportTest {
                 }
             }
         };
-        assertThatThrownBy(() -> new Export(shelf, format, 4, stuck).write(HEADER, SLOTS)).hasMessage("full");
+        assertThatThrownBy(() -> new Export(shelf, format, 4, stuck).write(HEADER, SLOTS, false)).hasMessage("full");
         assertThat(shelf.gets.get()).isLessThanOrEqualTo(4);
     }
 
@@ -156,7 +161,7 @@ final class ExportTest {
             }
         };
 
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1)).isZero();
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1, false)).isZero();
         assertThat(ahead.getMax()).isEqualTo(readsAhead);
     }
 
@@ -170,9 +175,53 @@ final class ExportTest {
             }
         };
 
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
         assertThat(lines()).contains(new String(format.entry(large, valueOfLength(100_000)), UTF_8).strip());
         assertThat(shelf.gets).hasValue(SLOTS * KEYS_OF_A_SLOT + 1);
+    }
+
+    @Test
+    void readsNoValueThatCameWithItsPage() throws IOException {
+        Shelf shelf = new Shelf() {
+            @Override
+            public KeyPage list(Slot slot, @Nullable Key after) {
+                KeyPage page = super.list(slot, after);
+                return new KeyPage(page.keys(), Set.of(), false, page.last(),
+                        page.keys().stream().collect(Collectors.toMap(key -> key, ExportTest::value)));
+            }
+        };
+
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        assertThat(shelf.gets).hasValue(0);
+    }
+
+    @Test
+    void writesTheCurrentValueIfTheSnapshotIsLostWithinALargeOne() throws IOException {
+        Manifest manifest = new Manifest(new UploadId(new Version(1, 2), 3), 2_000_000, 1_000_000, "a/b", "");
+        AtomicBoolean hasSnapshot = new AtomicBoolean(true);
+        Shelf shelf = new Shelf() {
+            @Override
+            public Optional<Value> get(Key key) {
+                return Optional.of(new Value(new Version(1, 2), manifest.body(), null))
+                        .filter(_ -> hasSnapshot.get() && key.text().equals("0-0")).or(() -> super.get(key));
+            }
+
+            @Override
+            public boolean isConsistent() {
+                return hasSnapshot.get();
+            }
+
+            @Override
+            public void download(Manifest large, ValueSink sink) {
+                hasSnapshot.set(false);
+                throw new Problem(Kind.NOT_APPLIED, "lost");
+            }
+        };
+
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1, true)).isEqualTo(KEYS_OF_A_SLOT);
+        assertThat(lines()).containsSequence("{\"aborted\":\"lost\"}",
+                new String(format.entry(Key.of("0-0"), value(Key.of("0-0"))), UTF_8).strip())
+                .endsWith("{\"keys\":8,\"consistent\":false}");
     }
 
     private static Value valueOfLength(int bytes) {
