@@ -154,8 +154,10 @@ backup:
   schedule: "0 3 * * *"
   # The time zone of the schedule.
   timeZone: Etc/UTC
-  # Number of backups to keep. The volume must have space for one more.
+  # Number of backups to keep. The volume must have space for one more, or two after an inconsistent backup.
   keep: 7
+  # Fail the Job, instead of keeping a backup that is not a snapshot of one moment. Needs an image of 0.6.0 or later.
+  consistent: false
   # A backup that takes longer fails.
   activeDeadlineSeconds: 21600
   # A Secret whose key "token" has the backup permission. If empty, one is generated. Required with auth.existingSecret.

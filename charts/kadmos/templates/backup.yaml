@@ -18,9 +18,13 @@
 {{- $env = append $env (dict "name" "JOB_ID" "valueFrom" (dict "fieldRef"
     (dict "fieldPath" "metadata.labels['batch.kubernetes.io/controller-uid']"))) }}
 {{- end }}
+{{- $command := list "bash" "-c" (.Files.Get "files/backup.sh") "backup.sh"
+    "kadmos" "backup" "/backups" "--keep" (default 7 $backup.keep | int | toString) "--retry-for=60" }}
+{{- if $backup.consistent }}
+{{- $command = append $command "--consistent" }}
+{{- end }}
 {{- $container := include "kadmos.jobContainer" (dict "root" . "env" $env "mounts" (append $client.mounts $mount)
-    "command" (list "bash" "-c" (.Files.Get "files/backup.sh") "backup.sh"
-        "kadmos" "backup" "/backups" "--keep" (default 7 $backup.keep | int | toString) "--retry-for=60")) | fromYaml }}
+    "command" $command) | fromYaml }}
 {{- $pod := dict "root" . "component" "backup" "containers" (list $container) "volumes" (append $client.volumes $volume) }}
 {{- with $backup.afterBackup }}
 {{- $containers := list }}

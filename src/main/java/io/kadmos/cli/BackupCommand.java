@@ -45,11 +45,16 @@ final class BackupCommand implements Action {
     boolean includesCaches;
 
     @Option(names = "--keep", paramLabel = "N", description = "After a successful backup into a directory, delete all"
-            + " but the N newest backups that this command wrote there for the same cluster and prefix.")
+            + " but the N newest backups that this command wrote there for the same cluster and prefix. The newest"
+            + " consistent backup is always kept.")
     @Nullable Integer keep;
 
     @Option(names = "--allow-partial", description = "Keep the backup even if it lacks corrupt keys.")
     boolean allowsPartial;
+
+    @Option(names = "--consistent", description = "Fail, instead of warning, if the backup is not a snapshot of one"
+            + " moment.")
+    boolean mustBeConsistent;
 
     @Mixin
     ClientOptions options = new ClientOptions();
@@ -74,17 +79,27 @@ final class BackupCommand implements Action {
         String omissions = backup.omissions();
         List<Path> deleted = keep == null || omissions != null
                 ? List.of()
-                : series.prune(file, backup.clusterId(), keep, terminal);
+                : series.prune(file, backup, keep, terminal);
         if (omissions != null) {
             terminal.report("Warning: the backup lacks " + omissions + "; no older backup was deleted");
         }
+        if (!backup.isConsistent()) {
+            terminal.report("Warning: " + inconsistency(backup));
+        }
         if (options.isJson) {
             terminal.print(new Json().put("file", file).put("keys", backup.keys()).put("partial", omissions != null)
-                    .put("deleted", deleted).toString());
+                    .put("consistent", backup.isConsistent()).put("deleted", deleted).toString());
         } else {
             terminal.print("Wrote " + backup.keys() + " keys to " + file);
             deleted.forEach(old -> terminal.print("Deleted " + old));
         }
+    }
+
+    private static String inconsistency(BackupScan backup) {
+        return "the backup is not consistent, so it can hold a part of a transaction; "
+                + (backup.consistency().isEmpty()
+                        ? "a consistent backup requires nodes of version 0.6.0 or later"
+                        : "the log of the exporting node has the cause");
     }
 
     /** A path drops a final slash, which would turn a missing directory into the name of the file. */
@@ -104,13 +119,16 @@ final class BackupCommand implements Action {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         boolean compresses = file.toString().toLowerCase(Locale.ROOT).endsWith(".gz");
         Request request = new Request("GET", "/cluster/export").parameter("partial", "").prefix(prefix).slow()
-                .parameter("includeCaches", includesCaches ? "" : null)
+                .parameter("includeCaches", includesCaches ? "" : null).parameter("reportConsistency", "")
                 .header("Accept-Encoding", compresses ? "gzip" : "identity");
         try (TemporaryFile temporary = BackupSeries.temporaryFileIn(directory)) {
             BackupScan backup = nodes.send(request,
                     response -> receive(response.successful(), temporary.path(), compresses, terminal));
             if (backup.omissions() != null && !allowsPartial) {
                 throw new Failure("the backup lacks " + backup.omissions() + "; to keep it, add --allow-partial");
+            }
+            if (mustBeConsistent && !backup.isConsistent()) {
+                throw new Failure(inconsistency(backup) + "; it was not kept, because of --consistent");
             }
             sync(temporary.path(), StandardOpenOption.WRITE);
             Files.move(temporary.path(), file, StandardCopyOption.ATOMIC_MOVE);

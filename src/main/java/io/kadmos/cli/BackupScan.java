@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -145,6 +146,15 @@ final class BackupScan {
     /** The ID of the exported cluster; empty before the first line. */
     String clusterId() {
         return preamble.isEmpty() ? "" : preamble.getFirst().text("clusterId");
+    }
+
+    /** Whether the last line says that the backup is consistent; empty if it does not say, as before version 0.6.0. */
+    Optional<Boolean> consistency() {
+        return Optional.ofNullable(end).filter(line -> line.names("consistent")).map(line -> line.isTrue("consistent"));
+    }
+
+    boolean isConsistent() {
+        return consistency().orElse(false);
     }
 
     /** What the export had to leave out, according to the last line; null if nothing. */

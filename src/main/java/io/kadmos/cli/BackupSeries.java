@@ -50,24 +50,47 @@ record BackupSeries(Path directory, String prefix) {
                         + "-";
     }
 
-    /** Deletes all but the newest backups, and abandoned temporary files. The given backup always stays. */
-    List<Path> prune(Path newest, String clusterId, int keep, Terminal terminal) {
+    /**
+     * Deletes all but the newest backups, and abandoned temporary files. The given backup always stays, and so does the
+     * newest consistent one.
+     */
+    List<Path> prune(Path newest, BackupScan backup, int keep, Terminal terminal) {
         Pattern name = Pattern.compile(namePrefix() + "\\d{8}T\\d{6}\\.\\d{3}Z" + Pattern.quote(SUFFIX));
         try (Stream<Path> listing = Files.list(directory)) {
-            List<Path> deleted = new ArrayList<>();
-            int kept = 1;
-            for (Path file : listing.filter(each -> Files.isRegularFile(each, LinkOption.NOFOLLOW_LINKS))
-                    .filter(each -> !each.equals(newest)).sorted(Comparator.reverseOrder()).toList()) {
-                boolean isOlderBackup = name.matcher(String.valueOf(file.getFileName())).matches()
-                        && isOf(clusterId, file, terminal);
-                if (isOlderBackup ? ++kept > keep : isAbandoned(file)) {
-                    Files.delete(file);
+            List<Path> files = listing.filter(each -> Files.isRegularFile(each, LinkOption.NOFOLLOW_LINKS))
+                    .filter(each -> !each.equals(newest)).sorted(Comparator.reverseOrder()).toList();
+            List<Path> older = files.stream().filter(file -> name.matcher(String.valueOf(file.getFileName())).matches()
+                    && isOf(backup.clusterId(), file, terminal)).toList();
+            List<Path> deleted = new ArrayList<>(older.stream().skip(keep - 1L).toList());
+            if (!backup.isConsistent() && !deleted.isEmpty()) {
+                older.stream().filter(file -> isConsistent(file, terminal)).findFirst().filter(deleted::remove)
+                        .ifPresent(file -> terminal.report("Keeping " + file + ", the newest consistent backup."));
+            }
+            for (Path file : files) {
+                if (isAbandoned(file)) {
                     deleted.add(file);
                 }
+            }
+            for (Path file : deleted) {
+                Files.delete(file);
             }
             return deleted;
         } catch (IOException e) {
             throw Failure.cannot("delete older backups after writing " + newest, e);
+        }
+    }
+
+    /** Reads the whole file, because only its last line says so. */
+    private static boolean isConsistent(Path file, Terminal terminal) {
+        try (InputStream in = Files.newInputStream(file)) {
+            BackupScan backup = new BackupScan(in);
+            while (!backup.hasEnded()) {
+                var _ = backup.next();
+            }
+            return backup.isConsistent();
+        } catch (IOException e) {
+            terminal.report("Warning: " + file + " cannot be verified: " + ClientFailure.describe(e));
+            return false;
         }
     }
 

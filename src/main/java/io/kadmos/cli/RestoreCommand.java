@@ -44,8 +44,10 @@ final class RestoreCommand implements Action {
         if (!Files.isRegularFile(file)) {
             throw new Failure(file + " must be an existing regular file, because it is read twice");
         }
+        BackupScan backup;
         try (InputStream in = open("verifying", terminal)) {
-            verify(new BackupScan(in), nodes, terminal);
+            backup = new BackupScan(in);
+            verify(backup, nodes, terminal);
         } catch (IOException e) {
             throw Failure.cannot("restore " + file + ", and nothing was written", e);
         }
@@ -61,7 +63,7 @@ final class RestoreCommand implements Action {
             throw Failure.cannot("close " + file, e);
         }
         terminal.print(options.isJson
-                ? result.toString()
+                ? result.put("consistent", backup.consistency().orElse(null)).toString()
                 : "Restored " + result.number("imported") + " keys; skipped " + result.number("skipped")
                         + (keepsExisting ? " existing or expired keys" : " expired keys"));
     }
@@ -77,6 +79,10 @@ final class RestoreCommand implements Action {
             terminal.report("Warning: the backup lacks " + omissions);
         }
         check.tryLimits(nodes);
+        terminal.report(backup.consistency().map(isConsistent -> isConsistent
+                ? "The backup is consistent: it is a snapshot of one moment."
+                : "Warning: the backup is not consistent, so it can hold a part of a transaction.")
+                .orElse("The backup does not say whether it is consistent, so it may hold a part of a transaction."));
     }
 
     /** True also if the keys cannot be listed, which a restore does not require. */

@@ -95,6 +95,8 @@ final class ChartJobsTest {
     void backsUpWithItsOwnTokenToAVolumeThatIsKept() throws IOException {
         RenderedChart chart = RenderedChart.of(BACKUP);
         assertThat(BackupJob.command()).endsWith("kadmos", "backup", "/backups", "--keep", "7", "--retry-for=60");
+        assertThat(BackupJob.pod(RenderedChart.of(Map.of("backup.enabled", true, "backup.consistent", true)))
+                .getContainers().getFirst().getCommand()).endsWith("--consistent");
         List<V1EnvVar> environment = BackupJob.pod(chart).getContainers().getFirst().getEnv();
         assertThat(environment.getFirst().getValue()).isEqualTo("http://kadmos.prod.svc:8080");
         assertThat(environment.getLast().getValueFrom().getSecretKeyRef().getName()).isEqualTo("kadmos-backup-token");

@@ -10,7 +10,7 @@ import io.kadmos.format.Json;
 
 /** A command that has run in this process, with its exit code and output. */
 @SuppressWarnings("ArrayRecordComponent")
-record Invocation(int exitCode, byte[] bytes, String err) {
+public record Invocation(int exitCode, byte[] bytes, String err) {
 
     static Invocation of(Map<String, String> environment, byte[] input, boolean isTerminal, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -30,7 +30,7 @@ record Invocation(int exitCode, byte[] bytes, String err) {
         return new Invocation(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
     }
 
-    static Invocation of(Map<String, String> environment, String... arguments) {
+    public static Invocation of(Map<String, String> environment, String... arguments) {
         return of(environment, new byte[0], false, arguments);
     }
 
@@ -46,7 +46,7 @@ record Invocation(int exitCode, byte[] bytes, String err) {
         return out();
     }
 
-    Json json() {
+    public Json json() {
         return Json.parse(succeeded()).orElseThrow();
     }
 }
