@@ -433,6 +433,17 @@ enum Mutant {
     /** A replica that has dropped tombstones claims that a key was not written. */
     ABSENT_AFTER_ERASING(Shape.LATE_RETRY, "storage.AbsentAfterErasingMutant",
             "storage.CompleteSlots#erased"),
+    /** Every slow round starts a lookup of its slot. */
+    LOOKUPS_UNLIMITED(Shape.SLOW_NODES, "slot.LookupsUnlimitedMutant", "slot.SlotLocator#lookUpMembers"),
+    /** Every overdue request is retransmitted. */
+    RETRANSMISSIONS_UNLIMITED(Shape.SUDDEN_START, "rpc.RetransmissionsUnlimitedMutant",
+            "rpc.RetransmissionBudget#trySpend"),
+    /** A queue starts its oldest operation, however little time that operation has left. */
+    OLDEST_ALWAYS_FIRST(Shape.LONG_QUEUES, "register.coordinator.round.OldestAlwaysFirstMutant",
+            "register.coordinator.round.AsyncSemaphore#acquire"),
+    /** A node announces a new state to at most 128 peers. */
+    ANNOUNCEMENT_DROPPED(Shape.MANY_PEERS, "membership.AnnouncementDroppedMutant",
+            "membership.Membership#introduceEverywhere"),
     /** A member that responds twice is counted twice. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.write.MemberCountedTwiceMutant",
             "register.coordinator.write.Proposal#onAcceptResponse",

@@ -18,6 +18,16 @@ public final class Private {
         }
     }
 
+    public static void set(Object owner, String name, Object value) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            field.set(owner, value);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(name, e);
+        }
+    }
+
     /** Calls a method without parameters. */
     public static void run(Object owner, String name) {
         try {

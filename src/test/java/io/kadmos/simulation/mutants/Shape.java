@@ -18,6 +18,7 @@ import io.kadmos.dht.slot.transfer.StragglerHandedOver;
 import io.kadmos.dht.storage.StorageCases;
 import io.kadmos.simulation.Simulation;
 import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.load.OverloadScenarios;
 import io.kadmos.simulation.scenarios.BootstrapCoordinatorScenario;
 import io.kadmos.simulation.scenarios.BusyBackups;
 import io.kadmos.simulation.scenarios.ClockScenarios;
@@ -271,6 +272,14 @@ public enum Shape {
     DOWNLOAD_BEHIND_BROKEN_LINK(DiskSpaceScenarios::downloadBehindBrokenLink),
     /** A value is corrupt on one member, and another member is lost. */
     CORRUPT_BODY_AND_LOST_MEMBER(DiskSpaceScenarios::corruptBodyAndLostMember),
+    /** The load of 20 nodes starts at its full rate. */
+    SUDDEN_START(OverloadScenarios::suddenStart),
+    /** Twenty nodes under load are four times slower for a while. */
+    SLOW_NODES(OverloadScenarios::slowNodes),
+    /** Five nodes admit more reads than they can serve by the deadline. */
+    LONG_QUEUES(OverloadScenarios::longQueues),
+    /** A node with more than 128 peers begins to drain. */
+    MANY_PEERS(OverloadScenarios::announcementToManyPeers),
     /** The bootstrap coordinator loses its disk after it has decided. */
     TWO_COORDINATORS(BootstrapCoordinatorScenario::lateOffer);
 

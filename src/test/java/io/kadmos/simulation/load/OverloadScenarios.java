@@ -1,0 +1,119 @@
+package io.kadmos.simulation.load;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.OptionalInt;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.simulation.script.DidNotHappenError;
+import io.kadmos.simulation.script.Ending;
+import io.kadmos.simulation.script.FoundError;
+
+/** Scenarios in which a cluster is overloaded for a while, or is large. Each prints its figures. */
+public final class OverloadScenarios {
+
+    /** The time after a disturbance by which 99% of the requests must succeed again. */
+    private static final int RECOVERY_SECONDS = 15;
+    private static final double USUAL_SHARE = 0.6;
+    private static final double SHARE_IN_OVERLOAD = 0.7;
+    /** The default of {@code kadmos.http.max-in-flight}. */
+    private static final int DEFAULT_MAX_IN_FLIGHT = 1_024;
+    private static final int MORE_THAN_128_PEERS = 140;
+
+    private OverloadScenarios() {}
+
+    /** The sizes that are disturbed, with their capacity in requests per node and second. */
+    enum Size {
+        FIVE(5, 8, 330), TWENTY(20, 8, 270), SIXTY(60, 10, 120);
+
+        private final int nodes;
+        private final int slotBits;
+        private final int capacity;
+
+        Size(int nodes, int slotBits, int capacityPerNode) {
+            this.nodes = nodes;
+            this.slotBits = slotBits;
+            this.capacity = nodes * capacityPerNode;
+        }
+
+        private LoadedCluster boot(long seed) {
+            return LoadedCluster.settled(seed, nodes, slotBits);
+        }
+    }
+
+    /** The load of 20 nodes starts at its full rate, when no node has measured a long round trip yet. */
+    public static Ending suddenStart(long seed) {
+        return recovery(seed, Size.TWENTY, Disturbance.SUDDEN_START);
+    }
+
+    /** Twenty nodes are four times slower for a while. */
+    public static Ending slowNodes(long seed) {
+        return recovery(seed, Size.TWENTY, Disturbance.SUDDEN_START, Disturbance.SLOW_NODES);
+    }
+
+    /** Five nodes admit more reads than they can serve by the deadline, and must keep most of their throughput. */
+    public static Ending longQueues(long seed) {
+        return ending(() -> {
+            LoadedCluster nodes = Size.FIVE.boot(seed);
+            nodes.load().limitRequestsPerNode(DEFAULT_MAX_IN_FLIGHT);
+            double share = disturb(nodes, Size.FIVE, Disturbance.THREEFOLD_LOAD);
+            nodes.require(share >= SHARE_IN_OVERLOAD, "the nodes serve only " + share + " of their capacity");
+            nodes.finish();
+        });
+    }
+
+    /** A node with more than 128 peers begins to drain, and all peers must know that within two seconds. */
+    public static Ending announcementToManyPeers(long seed) {
+        return ending(() -> {
+            LoadedCluster nodes = new LoadedCluster(seed, MORE_THAN_128_PEERS, 4);
+            Map<NodeState, Integer> reports = new EnumMap<>(NodeState.class);
+            nodes.untilReady();
+            nodes.cluster().nodes().onEvent(event -> {
+                if (event instanceof NodeEvent.PeerEntered(_, _, var state)) {
+                    reports.merge(state, 1, Integer::sum);
+                }
+            });
+            nodes.cluster().machine(0).drain(() -> {});
+            nodes.pass(2);
+            int informed = reports.getOrDefault(NodeState.DRAINING, 0);
+            nodes.require(informed == MORE_THAN_128_PEERS - 1, "only " + informed + " peers know of the drain");
+        });
+    }
+
+    /** Applies the disturbances one after another. The cluster must recover from each. */
+    static Ending recovery(long seed, Size size, Disturbance... disturbances) {
+        return ending(() -> {
+            LoadedCluster nodes = size.boot(seed);
+            for (Disturbance disturbance : disturbances) {
+                disturb(nodes, size, disturbance);
+            }
+            nodes.finish();
+        });
+    }
+
+    /** Returns the share of the capacity that was served during the disturbance. */
+    private static double disturb(LoadedCluster nodes, Size size, Disturbance disturbance) {
+        long began = nodes.now();
+        disturbance.apply(nodes, USUAL_SHARE * size.capacity);
+        long ended = nodes.now();
+        OptionalInt seconds = nodes.secondsToRecover(RECOVERY_SECONDS);
+        nodes.require(seconds.isPresent(), "%d nodes do not recover within %d s after %s".formatted(size.nodes,
+                RECOVERY_SECONDS, disturbance));
+        double share = (double) nodes.load().sentBetween(began, ended).succeeded() / (ended - began) / size.capacity;
+        System.out.printf("%d nodes, %s: %.0f%% of the capacity served, recovered after %d s%n", size.nodes,
+                disturbance, 100 * share, seconds.orElseThrow());
+        return share;
+    }
+
+    private static Ending ending(Runnable scenario) {
+        try {
+            scenario.run();
+            return Ending.HELD;
+        } catch (FoundError found) {
+            return Ending.contradiction(String.valueOf(found.getMessage()));
+        } catch (DidNotHappenError missing) {
+            return Ending.didNotHappen(String.valueOf(missing.getMessage()));
+        }
+    }
+}
