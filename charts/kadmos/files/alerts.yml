@@ -214,6 +214,15 @@ groups:
           summary: 'The task {{ $labels.task }} of {{ $labels.instance }} makes no progress.'
           description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
           runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
+      - alert: KadmosEventLoopBusy
+        expr: rate(kadmos_event_loop_busy_seconds_total[5m]) > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The event loop of {{ $labels.instance }} is busy more than 80% of the time.'
+          description: Requests will soon queue. If the node has idle cores, more cores do not help, so add nodes.
+          runbook_url: docs/troubleshooting.md#kadmoseventloopbusy
       - alert: KadmosQuotaNearlyFull
         expr: max by (job, namespace, prefix) (kadmos_prefix_bytes / ignoring (kind) kadmos_prefix_limit_bytes{kind="quota"}) > 0.9
         for: 5m

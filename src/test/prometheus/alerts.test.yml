@@ -258,6 +258,25 @@ tests:
               description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
               runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
 
+  - name: an event loop that stays busy alerts, and a peak or a moderate load does not
+    interval: 1m
+    input_series:
+      - series: kadmos_event_loop_busy_seconds_total{job="kadmos", instance="a"}
+        values: 0+54x20
+      - series: kadmos_event_loop_busy_seconds_total{job="kadmos", instance="b"}
+        values: 0+42x20
+      - series: kadmos_event_loop_busy_seconds_total{job="kadmos", instance="c"}
+        values: 0+0x12 60+60x7
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: KadmosEventLoopBusy
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos, instance: a}
+            exp_annotations:
+              summary: 'The event loop of a is busy more than 80% of the time.'
+              description: Requests will soon queue. If the node has idle cores, more cores do not help, so add nodes.
+              runbook_url: docs/troubleshooting.md#kadmoseventloopbusy
+
   - name: a nearly full quota and differing policies alert, and a full cache does not
     interval: 1m
     input_series:

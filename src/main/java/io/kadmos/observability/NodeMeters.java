@@ -2,11 +2,13 @@ package io.kadmos.observability;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.springframework.stereotype.Component;
@@ -118,6 +120,14 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         diskWrites = Timer.builder("kadmos.storage.sync").description("Time until a disk write is durable")
                 .serviceLevelObjectives(Buckets.DISK).register(registry);
         bugs = counter("kadmos.bugs", "Unexpected exceptions: each is in the log");
+    }
+
+    /** Publishes how long the event loop has been busy. The meter does not keep the loop reachable. */
+    public <L> void watchEventLoop(L loop, Function<L, Duration> busyTime) {
+        FunctionCounter.builder("kadmos.event.loop.busy", loop, each -> busyTime.apply(each).toNanos() / 1e9)
+                .description("Time that the single thread of the node's core has been busy; at a rate near 1, the"
+                        + " node is saturated")
+                .baseUnit("seconds").register(registry);
     }
 
     /** Counts an event. Event loop only. */

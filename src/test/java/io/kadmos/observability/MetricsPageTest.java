@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,7 @@ final class MetricsPageTest {
         meters.storageBytes(() -> 0);
         meters.inFlightRequests(() -> 0);
         meters.queuedWrites(() -> 0);
+        meters.watchEventLoop(Duration.ZERO, busy -> busy);
         List.of("stream", "wait").forEach(kind -> meters.subscribers(kind, () -> 0));
         new NodeGauges(() -> CompletableFuture.failedFuture(new IllegalStateException("no node"))).bindTo(registry);
         new PrefixMeters(registry, () -> CompletableFuture.failedFuture(new IllegalStateException("no node")),

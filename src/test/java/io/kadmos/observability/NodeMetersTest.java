@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -111,5 +113,15 @@ final class NodeMetersTest {
 
     private Stream<String> lines() {
         return registry.scrape().lines();
+    }
+
+    @Test
+    void reportsTheBusyTimeOfTheEventLoopInSeconds() {
+        AtomicReference<Duration> busy = new AtomicReference<>(Duration.ZERO);
+        meters.watchEventLoop(busy, AtomicReference::get);
+        busy.set(Duration.ofMillis(1_500));
+
+        assertThat(lines()).contains("kadmos_event_loop_busy_seconds_total 1.5");
+        Reference.reachabilityFence(busy);
     }
 }

@@ -165,7 +165,9 @@ class NodeConfiguration {
     @Bean
     VertxEventLoop eventLoop(NodeMeters meters) {
         LoggedErrors.watch();
-        return VertxEventLoop.start(bug -> meters.bugCaught());
+        VertxEventLoop loop = VertxEventLoop.start(bug -> meters.bugCaught());
+        meters.watchEventLoop(loop, VertxEventLoop::busyTime);
+        return loop;
     }
 
     @Bean

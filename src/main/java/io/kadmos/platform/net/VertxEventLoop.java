@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
     private final ContextInternal context;
     private final Consumer<Throwable> bugs;
     private final long startedNanos = System.nanoTime();
+    private final LongAdder busyNanos = new LongAdder();
 
     private VertxEventLoop(Vertx vertx, Consumer<Throwable> bugs) {
         this.vertx = vertx;
@@ -78,6 +80,11 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - startedNanos);
     }
 
+    /** The time that the thread has spent in tasks, timers and socket handlers, including waits for a core. */
+    public Duration busyTime() {
+        return Duration.ofNanos(busyNanos.sum());
+    }
+
     /** Stops the thread; tasks that did not run are dropped. */
     @Override
     public void close() {
@@ -90,12 +97,15 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
 
     /** Runs a task that must not end the loop, on the loop. */
     private void run(Runnable task) {
+        long beganNanos = System.nanoTime();
         try {
             task.run();
         } catch (RuntimeException | Error e) {
             FatalErrorHandler.check(e);
             LOG.error("unexpected exception in an event loop task; its operation was aborted, the node continues", e);
             bugs.accept(e);
+        } finally {
+            busyNanos.add(System.nanoTime() - beganNanos);
         }
     }
 
