@@ -39,7 +39,8 @@ public final class PauseBenchmark {
             CompilerPriority.lower();
             SpringApplication application = new SpringApplication(Kadmos.class);
             application.addInitializers(context -> ((GenericApplicationContext) context).registerBean(NodeScale.class,
-                    () -> new NodeScale(SLOTS, NodeScale.DEFAULT.tick(), NodeScale.DEFAULT.maxBallastBytes())));
+                    () -> new NodeScale(SLOTS, NodeScale.DEFAULT.tick(), NodeScale.DEFAULT.membership(),
+                            NodeScale.DEFAULT.maxBallastBytes())));
             application.run(arguments);
         }
     }

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.kadmos.config.node.NodeScale;
+import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.platform.files.OwnSecret;
 
@@ -39,6 +40,8 @@ record DemoLayout(Path directory, DemoOptions options, String secret, DemoFile s
     /** Up to version 0.4.0, every demo was like this, and had no file. */
     private static final DemoFile OLD_DEMO = new DemoFile("local", DemoOptions.GATEWAYS, DemoOptions.USUAL_ZONES);
     private static final Duration TICK = Duration.ofSeconds(1);
+    /** A larger demo has longer intervals, so that its idle nodes together cost about as much as these. */
+    private static final int MAX_NODES_AT_FULL_RATE = 32;
     private static final long MAX_BALLAST_BYTES = 2 << 20;
     private static final int HTTP_PORT = 8080;
     private static final int MANAGEMENT_PORT = 9080;
@@ -67,8 +70,22 @@ record DemoLayout(Path directory, DemoOptions options, String secret, DemoFile s
         return stored.cluster();
     }
 
-    NodeScale scale() {
-        return new NodeScale(cluster().equals(CLUSTER) ? SLOTS : SlotSpace.DEFAULT, TICK, MAX_BALLAST_BYTES);
+    /** The scale of one node. A node that is added later counts at least the nodes before it. */
+    NodeScale scale(int number) {
+        int size = Math.max(nodes, number);
+        MembershipSettings usual = MembershipSettings.DEFAULT;
+        MembershipSettings membership = new MembershipSettings(usual.callTimeout(),
+                lengthened(usual.pingInterval(), size), usual.missedPings(), lengthened(usual.introductionAge(), size),
+                usual.lonelyBackoffMin(), usual.lonelyBackoffMax(), lengthened(usual.seedInterval(), size),
+                usual.bootstrapInterval(), lengthened(usual.probeInterval(), size));
+        return new NodeScale(cluster().equals(CLUSTER) ? SLOTS : SlotSpace.DEFAULT, lengthened(TICK, size), membership,
+                MAX_BALLAST_BYTES);
+    }
+
+    /** Twice the nodes get three times the interval, because some idle work has a fixed interval. */
+    private static Duration lengthened(Duration interval, int size) {
+        return interval.plus(interval.multipliedBy(2L * Math.max(0, size - MAX_NODES_AT_FULL_RATE))
+                .dividedBy(MAX_NODES_AT_FULL_RATE));
     }
 
     static String name(int number) {

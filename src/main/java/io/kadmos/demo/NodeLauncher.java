@@ -56,7 +56,7 @@ final class NodeLauncher {
 
     private Launched withGateway(int number) {
         ApplicationContextInitializer<GenericApplicationContext> beans = context -> {
-            context.registerBean(NodeScale.class, layout::scale);
+            context.registerBean(NodeScale.class, () -> layout.scale(number));
             context.registerBean(DemoController.class, () -> controllers.apply(DemoLayout.name(number)));
         };
         ConfigurableApplicationContext context = new SpringApplicationBuilder(application).initializers(beans)
@@ -73,7 +73,7 @@ final class NodeLauncher {
         sources.addFirst(new MapPropertySource("demo", layout.settings(number)));
         KadmosSettings settings = new Binder(ConfigurationPropertySources.from(sources),
                 new PropertySourcesPlaceholdersResolver(sources)).bindOrCreate("kadmos", KadmosSettings.class);
-        BareNode bare = new BareNode(settings, layout.scale(), gateway.build());
+        BareNode bare = new BareNode(settings, layout.scale(number), gateway.build());
         return new Launched(bare.node(), bare::close);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.platform.files.OwnSecret;
 
@@ -55,11 +57,20 @@ final class DemoLayoutTest {
     }
 
     @Test
+    void lengthensTheIntervalsAbove32Nodes() {
+        DemoLayout layout = layout();
+        assertThat(layout.scale(32).membership()).isEqualTo(MembershipSettings.DEFAULT);
+        assertThat(layout.scale(32).tick()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(layout.scale(64).membership().pingInterval()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(layout.scale(64).tick()).isEqualTo(Duration.ofSeconds(3));
+    }
+
+    @Test
     void givesEveryNodeOfANewDemoASlotOfItsOwn() {
         DemoLayout layout = layout();
         assertThat(IntStream.rangeClosed(1, DemoOptions.MAX_NODES)
-                .mapToObj(
-                        number -> layout.scale().slots().slotOf(Id.ofNode(layout.cluster(), DemoLayout.name(number)))))
+                .mapToObj(number -> layout.scale(number).slots()
+                        .slotOf(Id.ofNode(layout.cluster(), DemoLayout.name(number)))))
                 .doesNotHaveDuplicates();
     }
 
@@ -70,7 +81,7 @@ final class DemoLayoutTest {
         }
         for (DemoLayout layout : List.of(layout(), layout())) {
             assertThat(layout.nodes()).isEqualTo(5);
-            assertThat(layout.scale().slots()).isEqualTo(SlotSpace.DEFAULT);
+            assertThat(layout.scale(1).slots()).isEqualTo(SlotSpace.DEFAULT);
             assertThat(layout.settings(5)).containsEntry("kadmos.cluster.name", "local")
                     .containsEntry("kadmos.node.zone", "zone-b")
                     .containsEntry("kadmos.cluster.initial-members", "node-1,node-2,node-3,node-4,node-5");

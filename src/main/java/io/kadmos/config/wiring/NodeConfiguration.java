@@ -33,7 +33,6 @@ import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.kademlia.KademliaSettings;
 import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
-import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
@@ -256,7 +255,7 @@ class NodeConfiguration {
                         scale.slots(), !settings.peer().seeds().isEmpty()),
                 new KademliaSettings(settings.kademlia().k(), settings.kademlia().alpha(), paper.replacements(),
                         paper.bucketRefresh(), paper.callTimeout()),
-                MembershipSettings.DEFAULT,
+                scale.membership(),
                 channelSettings(settings.peer(), shares),
                 RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()).with(
                         new LargeValueSettings(LargeValueSettings.MAX_CHUNK_BYTES, settings.storage().reclaimAfter())),
