@@ -129,7 +129,7 @@ final class CliIT {
         run("delete", "p/b/large").succeeded();
         Invocation restore = run("restore", file, "--prefix", "p/a/");
         assertThat(restore.succeeded()).startsWith("Restored 1 keys");
-        assertThat(restore.err()).isEmpty();
+        assertThat(restore.err()).startsWith("The backup is consistent").hasLineCount(1);
         assertThat(run("list", "p/").succeeded()).isEqualTo("p/a/large\n");
         assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 keys; skipped 1");
         assertThat(Arrays.equals(run("get", "p/b/large").bytes(), large)).isTrue();
