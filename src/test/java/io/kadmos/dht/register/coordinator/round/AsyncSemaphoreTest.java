@@ -99,7 +99,7 @@ final class AsyncSemaphoreTest {
     @Test
     void admitsTheNewestOperationWhileTheOldestHasSpentHalfOfItsTime() {
         List.of("a", "b", "c", "d").forEach(this::enter);
-        loop.run(Duration.ofMillis(1_000));
+        loop.run(Duration.ofSeconds(1));
         enter("e");
         permits.release();
         loop.run(Duration.ofMillis(1));
