@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -122,6 +121,7 @@ final class NodeMetersTest {
         busy.set(Duration.ofMillis(1_500));
 
         assertThat(lines()).contains("kadmos_event_loop_busy_seconds_total 1.5");
-        Reference.reachabilityFence(busy);
+        busy.set(Duration.ofSeconds(2));
+        assertThat(lines()).contains("kadmos_event_loop_busy_seconds_total " + (double) busy.get().toSeconds());
     }
 }
