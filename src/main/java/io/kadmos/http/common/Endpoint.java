@@ -95,7 +95,7 @@ public enum Endpoint {
     /** WebDAV that changes nothing. PROPPATCH stores no property. */
     DAV_READ("GET PROPFIND PROPPATCH OPTIONS", "/dav/{key}", reads().refuses(CONSISTENCY)),
     /** A write of files or folders. */
-    DAV_WRITE("PUT DELETE MKCOL COPY MOVE", "/dav/{key}", writes().refuses(CONSISTENCY)),
+    DAV_WRITE("PUT DELETE MKCOL COPY MOVE", "/dav/{key}", writes().refuses(CONSISTENCY, BEFORE)),
     /** Any transaction, before its body has been read. */
     TRANSACTION("POST", "/txn", reads().refuses(CONSISTENCY, LEASE)),
     /** A transaction whose body has a write. Only its handler can select this row. */
