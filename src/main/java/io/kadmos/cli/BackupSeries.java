@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.format.Json;
 
 /**
  * The backups that {@code kadmos backup} has named in one directory, for one prefix. Only backups of the same cluster
@@ -80,12 +81,13 @@ record BackupSeries(Path directory, String prefix) {
         }
     }
 
-    /** Reads the whole file, because only its last line says so. */
+    /** Reads the whole file, because only its last line says so, and the checksum of gzip follows that line. */
     private static boolean isConsistent(Path file, Terminal terminal) {
         try (InputStream in = Files.newInputStream(file)) {
             BackupScan backup = new BackupScan(in);
-            while (!backup.hasEnded()) {
-                var _ = backup.next();
+            Json line = backup.next();
+            while (line != null) {
+                line = backup.next();
             }
             return backup.isConsistent();
         } catch (IOException e) {

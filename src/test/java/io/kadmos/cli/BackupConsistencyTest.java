@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,18 @@ final class BackupConsistencyTest {
         Invocation consistent = backUp(CONSISTENT, "--keep", "2");
         assertThat(consistent.err()).isEmpty();
         assertThat(files()).containsExactlyInAnyOrder(fileOf(latest), fileOf(consistent));
+    }
+
+    @Test
+    void keepDoesNotSpareACorruptBackupInPlaceOfAnIntactOne() throws IOException {
+        Path intact = fileOf(backUp(CONSISTENT));
+        Path corrupt = fileOf(backUp(CONSISTENT));
+        byte[] bytes = Files.readAllBytes(corrupt);
+        bytes[bytes.length - Long.BYTES] ^= 1; // the checksum in gzip's trailer
+        Files.write(corrupt, bytes);
+
+        Path latest = fileOf(backUp(INCONSISTENT, "--keep", "1"));
+        assertThat(files()).containsExactlyInAnyOrder(intact, latest);
     }
 
     @Test
