@@ -159,6 +159,17 @@ final class CliTest {
     }
 
     @Test
+    void listOmitsAFolderWhoseKeysAreAllPastTheBoundWhenTheNodeIgnoresIt() throws IOException {
+        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0,
+                exchange.getRequestURI().getQuery().contains("delimiter")
+                        ? "{\"prefix\":\"d/\"}\n"
+                        : "{\"key\":\"d/2027\"}\n")));
+
+        assertThat(Invocation.of(node, "list", "--delimiter=/", "--before=d/2026").succeeded()).isEmpty();
+        assertThat(Invocation.of(node, "list", "--delimiter=/", "--before=d/2028").succeeded()).isEqualTo("d/\n");
+    }
+
+    @Test
     void listAppliesItsBoundAndLimitWhenTheNodeIgnoresThem() throws IOException {
         String lines = "{\"key\":\"a\"}\n{\"prefix\":\"b/\"}\n{\"key\":\"\uff01\"}\n{\"key\":\"\ud83d\ude00\"}\n";
         Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0, lines)));

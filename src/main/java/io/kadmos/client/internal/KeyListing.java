@@ -15,6 +15,8 @@ public final class KeyListing {
     private final Consumer<Json> entries;
     private @Nullable String last;
     private long left;
+    /** The folder in which the bound lies. Version 0.5.0 lists it even if it has no key below the bound. */
+    private @Nullable Json folderOfBound;
 
     /**
      * What to list.
@@ -43,6 +45,11 @@ public final class KeyListing {
     public static void forEach(Nodes nodes, Range range, Consumer<Json> entries) {
         KeyListing listing = new KeyListing(range, entries);
         nodes.resume(listing::request, listing::read);
+        Json folder = listing.folderOfBound;
+        if (folder != null) {
+            forEach(nodes, new Range(nameOf(folder), range.after(), range.before(), null, 1, false),
+                    _ -> entries.accept(folder));
+        }
     }
 
     /** The key of an entry, or the prefix of a folder. */
@@ -67,6 +74,11 @@ public final class KeyListing {
             }
             last = nameOf(entry);
             if (isPastBound(last)) {
+                break;
+            }
+            String before = range.before();
+            if (!entry.has("key") && before != null && before.startsWith(last)) {
+                folderOfBound = entry;
                 break;
             }
             entries.accept(entry);
