@@ -38,10 +38,23 @@ public final class WriteHold {
         report();
     }
 
+    /** Runs every callback even if one throws: a bug in one operation must not leave the others waiting. */
     private void report() {
+        RuntimeException bug = null;
         while (reported < limit && !delayed.isEmpty()) {
             reported++;
-            delayed.remove().run();
+            try {
+                delayed.remove().run();
+            } catch (RuntimeException e) {
+                if (bug == null) {
+                    bug = e;
+                } else {
+                    bug.addSuppressed(e);
+                }
+            }
+        }
+        if (bug != null) {
+            throw bug;
         }
     }
 }
