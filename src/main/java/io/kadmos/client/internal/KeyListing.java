@@ -48,7 +48,7 @@ public final class KeyListing {
         Json folder = listing.folderOfBound;
         if (folder != null) {
             forEach(nodes, new Range(nameOf(folder), range.after(), range.before(), null, 1, false),
-                    _ -> entries.accept(folder));
+                    key -> entries.accept(folder));
         }
     }
 
