@@ -13,6 +13,7 @@ import io.kadmos.client.internal.Exchanges;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
+import io.kadmos.client.internal.Tls;
 import io.kadmos.format.Json;
 
 /** The Secrets in the namespace of this pod, accessed with the pod's service account. */

@@ -45,6 +45,9 @@ final class Batch {
 
     /** Runs any number of operations. After a request has failed permanently, the rest is not sent. */
     static List<Result> run(Nodes nodes, List<Operation> operations) {
+        if (operations.stream().anyMatch(Operation::isCheck)) {
+            throw ClientFailure.invalid("a check must be part of a transaction, because a batch is not atomic");
+        }
         List<Result> results = new ArrayList<>();
         ClientFailure failure = null;
         while (results.size() < operations.size() && failure == null) {

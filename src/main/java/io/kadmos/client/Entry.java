@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -101,6 +102,10 @@ public final class Entry {
     /** When the value expires; empty if it has no TTL. */
     public Optional<Instant> expiresAt() {
         return expiresAt.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(expiresAt));
+    }
+
+    boolean hasSameState(Entry other) {
+        return etag.equals(other.etag) && Arrays.equals(value, other.value);
     }
 
     String contentEncoding() {

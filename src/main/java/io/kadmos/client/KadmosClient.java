@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Download;
+import io.kadmos.client.internal.Environment;
 import io.kadmos.client.internal.Exchanges;
 import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.OptionNames;
 import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Tls;
+import io.kadmos.client.internal.TokenFile;
 import io.kadmos.format.Json;
 
 /**
@@ -50,6 +55,8 @@ public final class KadmosClient implements AutoCloseable {
     static final Logger LOG = System.getLogger(KadmosClient.class.getPackageName());
 
     private static final OptionNames NAMES = new OptionNames("the URL", "Builder.token", "Builder.sslContext");
+    private static final OptionNames VARIABLES = new OptionNames("KADMOS_URL", "KADMOS_TOKEN",
+            "KADMOS_CA_FILE and KADMOS_CERT_FILE");
 
     private final Exchanges exchanges;
     private final Nodes nodes;
@@ -82,8 +89,41 @@ public final class KadmosClient implements AutoCloseable {
         if (urls.length == 0) {
             throw new IllegalArgumentException("there must be at least one URL");
         }
+        return configuring(
+                () -> new Builder(Stream.of(urls).map(url -> Nodes.checked(url.strip(), NAMES)).toList(), NAMES));
+    }
+
+    /** A client with the default options, as from {@link #builderFromEnvironment()}. */
+    public static KadmosClient fromEnvironment() {
+        return builderFromEnvironment().build();
+    }
+
+    /**
+     * Begins a client with the variables of the command line: {@code KADMOS_URL}, {@code KADMOS_TOKEN},
+     * {@code KADMOS_CA_FILE}, {@code KADMOS_CERT_FILE} and {@code KADMOS_KEY_FILE}. Each is optional, and the default
+     * URL is {@code http://localhost:8080}.
+     *
+     * @throws IllegalArgumentException if a variable is malformed, or its file cannot be used
+     */
+    public static Builder builderFromEnvironment() {
+        return builderFrom(System.getenv());
+    }
+
+    static Builder builderFrom(Map<String, String> variables) {
+        Environment environment = new Environment(
+                name -> Optional.ofNullable(variables.get(name)).map(String::strip).filter(value -> !value.isEmpty()),
+                VARIABLES);
+        return configuring(() -> {
+            Builder builder = new Builder(environment.urls(null), VARIABLES);
+            environment.token().ifPresent(token -> builder.token(() -> token));
+            Tls tls = environment.tls(null, null, null);
+            return Tls.isUsedBy(builder.urls) && !tls.isEmpty() ? builder.sslContext(tls.context()) : builder;
+        });
+    }
+
+    private static Builder configuring(Supplier<Builder> step) {
         try {
-            return new Builder(Stream.of(urls).map(url -> Nodes.checked(url.strip(), NAMES)).toList());
+            return step.get();
         } catch (ClientFailure e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -145,6 +185,21 @@ public final class KadmosClient implements AutoCloseable {
     }
 
     /**
+     * Adds to a counter, atomically and at most once. A key that does not exist counts as zero.
+     *
+     * @return the sum; empty if the amount was added, but the response was lost and the key has changed since
+     */
+    public OptionalLong add(String key, long amount) {
+        return translating(() -> add(Request.ofKey("POST", key), amount));
+    }
+
+    /** Like {@link #add(String, long)}, with a TTL that applies only if the addition creates the key. */
+    public OptionalLong add(String key, long amount, Duration initialTtl) {
+        return translating(
+                () -> add(Request.ofKey("POST", key).parameter("initialTtl", Request.text(initialTtl)), amount));
+    }
+
+    /**
      * Replaces a text with a function of it, atomically and at most once, and returns the new text. The key keeps its
      * expiry and its content type. The function gets an empty argument if the key does not exist. It is called again
      * whenever another client has changed the key in between, so it must have no side effects.
@@ -170,7 +225,12 @@ public final class KadmosClient implements AutoCloseable {
      * @return the map as it was stored
      */
     public Map<String, String> updateAll(List<String> keys, Consumer<Map<String, String>> function) {
-        return translating(() -> new MultiKeyUpdate(nodes, keys).run(function));
+        return translating(() -> new MultiKeyUpdate(nodes, null, keys).run(function));
+    }
+
+    /** Like {@link #updateAll(List, Consumer)}, guarded by a lock as in {@link #transact(Lock, List)}. */
+    public Map<String, String> updateAll(Lock guard, List<String> keys, Consumer<Map<String, String>> function) {
+        return translating(() -> new MultiKeyUpdate(nodes, guard.lease(), keys).run(function));
     }
 
     /**
@@ -178,21 +238,41 @@ public final class KadmosClient implements AutoCloseable {
      * consistent state. A transaction has at most 128 keys, 64 KiB per value and 512 KiB in total, and writes each key
      * at most once.
      *
-     * @throws KadmosException with status 412 if the condition of a write does not hold before the first operation; no
-     *     operation is applied then
+     * @throws KadmosException with status 412 if a check or the condition of a write does not hold before the first
+     *     operation; no operation is applied then
      */
     public List<Operation.Result> transact(List<Operation> operations) {
-        return translating(() -> Transaction.run(nodes, List.of(), List.copyOf(operations)));
+        return translating(() -> Transaction.run(nodes, null, List.copyOf(operations)));
+    }
+
+    /**
+     * Like {@link #transact(List)}, but takes effect only while a lock is held, so never after a write of the next
+     * holder. It needs a node of version 0.6.0.
+     *
+     * @throws KadmosException with status 412 and the type {@code /problems/lock-lost} if the lock is lost or closed
+     */
+    public List<Operation.Result> transact(Lock guard, List<Operation> operations) {
+        return translating(() -> Transaction.run(nodes, guard.lease(), List.copyOf(operations)));
     }
 
     /** The keys with a prefix, in byte order. The stream reads pages as it is consumed, and need not be closed. */
     public Stream<String> keys(String prefix) {
-        return Listing.ofKeys(nodes, prefix).map(fields -> fields.text("key"));
+        return keys(KeyRange.prefix(prefix));
+    }
+
+    /** Like {@link #keys(String)}, between bounds. */
+    public Stream<String> keys(KeyRange range) {
+        return Listing.ofKeys(nodes, range).map(fields -> fields.text("key"));
     }
 
     /** Like {@link #keys}, with the values. A listing is no snapshot: use {@link #get} for the current value. */
     public Stream<Entry> list(String prefix) {
-        return Listing.withValues(nodes, prefix)
+        return list(KeyRange.prefix(prefix));
+    }
+
+    /** Like {@link #list(String)}, between bounds. */
+    public Stream<Entry> list(KeyRange range) {
+        return Listing.withValues(nodes, range)
                 .flatMap(fields -> translating(() -> Entry.of(nodes, fields.text("key"), fields)).stream());
     }
 
@@ -202,7 +282,7 @@ public final class KadmosClient implements AutoCloseable {
      * effect in their order. A put has at most 1 MiB.
      */
     public List<Operation.Result> batch(List<Operation> operations) {
-        return Batch.run(nodes, List.copyOf(operations));
+        return translating(() -> Batch.run(nodes, List.copyOf(operations)));
     }
 
     /**
@@ -234,6 +314,13 @@ public final class KadmosClient implements AutoCloseable {
         return translating(() -> Lease.acquire(nodes, key, ttl, deadline, () -> {})).map(Lock::new);
     }
 
+    private OptionalLong add(Request request, long amount) {
+        return nodes.send(request.parameter("add", Long.toString(amount)).idempotent(),
+                response -> response.confirmedBy("Kadmos-Version").status() == 200
+                        ? OptionalLong.of(response.integer())
+                        : OptionalLong.empty());
+    }
+
     private static Supplier<Request.Body> constant(byte[] value) {
         return () -> Request.Body.of(value);
     }
@@ -257,11 +344,13 @@ public final class KadmosClient implements AutoCloseable {
         private static final Duration DEFAULT_RETRY_TIME = Duration.ofSeconds(30);
 
         private final List<String> urls;
+        private final OptionNames names;
         private Supplier<Optional<String>> token = Optional::empty;
         private @Nullable SSLContext tls;
         private Duration retryFor = DEFAULT_RETRY_TIME;
 
-        private Builder(List<String> urls) {
+        private Builder(List<String> urls, OptionNames names) {
+            this.names = names;
             this.urls = urls;
         }
 
@@ -270,6 +359,16 @@ public final class KadmosClient implements AutoCloseable {
             Objects.requireNonNull(supplier, "supplier");
             token = () -> Optional.of(checkedToken(supplier));
             return this;
+        }
+
+        /**
+         * Authenticates with the token in a file, which is read again for each request. While the file is missing or
+         * malformed, the previous token is used.
+         *
+         * @throws IllegalArgumentException unless the file contains a token now
+         */
+        public Builder tokenFile(Path file) {
+            return configuring(() -> token(new TokenFile(file)));
         }
 
         /** Sets the certificates to trust, and a client certificate. The default is the JVM's default context. */
@@ -298,7 +397,7 @@ public final class KadmosClient implements AutoCloseable {
         }
 
         KadmosClient build(InstantSource clock) {
-            Exchanges exchanges = new Exchanges(tls == null ? defaultTls() : tls, token, NAMES);
+            Exchanges exchanges = new Exchanges(tls == null ? defaultTls() : tls, token, names);
             return new KadmosClient(exchanges,
                     new Nodes(urls, exchanges, retryFor, warning -> LOG.log(Logger.Level.DEBUG, warning))
                             .retryingRefusals().withClock(clock));

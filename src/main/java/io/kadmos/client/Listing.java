@@ -11,7 +11,6 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.internal.Nodes;
-import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
@@ -19,41 +18,47 @@ import io.kadmos.format.Json;
 final class Listing extends Spliterators.AbstractSpliterator<Json> {
 
     private final Nodes nodes;
-    private final String prefix;
+    private final KeyRange range;
     private final boolean hasValues;
     private Iterator<Json> page = Collections.emptyIterator();
     private @Nullable String after;
     private boolean isLastPage;
 
-    private Listing(Nodes nodes, String prefix, boolean hasValues) {
+    private Listing(Nodes nodes, KeyRange range, boolean hasValues) {
         super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
         this.nodes = nodes;
-        this.prefix = prefix;
+        this.range = range;
         this.hasValues = hasValues;
     }
 
-    static Stream<Json> ofKeys(Nodes nodes, String prefix) {
-        return StreamSupport.stream(new Listing(nodes, prefix, false), false);
+    static Stream<Json> ofKeys(Nodes nodes, KeyRange range) {
+        return StreamSupport.stream(new Listing(nodes, range, false), false);
     }
 
-    static Stream<Json> withValues(Nodes nodes, String prefix) {
-        return StreamSupport.stream(new Listing(nodes, prefix, true), false);
+    static Stream<Json> withValues(Nodes nodes, KeyRange range) {
+        return StreamSupport.stream(new Listing(nodes, range, true), false);
     }
 
     @Override
     public boolean tryAdvance(Consumer<? super Json> action) {
         while (!page.hasNext() && !isLastPage) {
-            Json next = KadmosException.translating(() -> nodes.send(new Request("GET", "/kv/").prefix(prefix)
-                    .parameter("after", after).parameter("values", hasValues ? "true" : null), this::read));
-            page = next.list("keys", Json.class).iterator();
-            after = next.text("next");
-            isLastPage = !next.has("next");
+            KadmosException.translating(this::readPage);
         }
         if (!page.hasNext()) {
             return false;
         }
         action.accept(page.next());
         return true;
+    }
+
+    /** Version 0.5.0 ignores the upper bound, so it is also applied here. */
+    private Json readPage() {
+        Json next = nodes.send(range.page(after).parameter("values", hasValues ? "true" : null), this::read);
+        page = next.list("keys", Json.class).stream().filter(key -> !range.endsBefore(key.text("key"))).toList()
+                .iterator();
+        after = next.text("next");
+        isLastPage = !next.has("next") || range.endsBefore(after);
+        return next;
     }
 
     private Json read(Response response) throws IOException {

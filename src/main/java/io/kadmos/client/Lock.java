@@ -1,6 +1,7 @@
 package io.kadmos.client;
 
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Objects;
 
 import io.kadmos.client.internal.ClientFailure;
@@ -12,7 +13,8 @@ import io.kadmos.client.internal.Lease;
  *
  * <p>
  * The lock counts as lost if no renewal is confirmed for two thirds of its TTL, which leaves a third to stop the work.
- * A process can be paused for longer than that, so pass the {@link #fence} to the resource that the lock protects.
+ * A process can be paused for longer than that, so pass the lock to {@link KadmosClient#transact(Lock, List)}, and
+ * its {@link #fence} to any other resource that it protects.
  */
 public final class Lock implements AutoCloseable {
 
@@ -20,6 +22,10 @@ public final class Lock implements AutoCloseable {
 
     Lock(Lease lease) {
         this.lease = lease;
+    }
+
+    Lease lease() {
+        return lease;
     }
 
     /** The fencing token, which is greater than that of every earlier holder. */

@@ -4,13 +4,19 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.internal.ChangeStream;
 import io.kadmos.client.internal.ClientFailure;
@@ -32,6 +38,7 @@ public final class Mirror implements AutoCloseable {
     private final String prefix;
     private final Thread follower = new Thread(this::follow, "kadmos-mirror");
     private final CompletableFuture<Boolean> firstSync = new CompletableFuture<>();
+    private final List<MirrorListener> listeners = new CopyOnWriteArrayList<>();
     private volatile Map<String, Entry> visible = Map.of();
     private volatile boolean isSynced;
     private volatile boolean isClosed;
@@ -72,11 +79,26 @@ public final class Mirror implements AutoCloseable {
         return isSynced && !isClosed;
     }
 
-    /** Stops the updates. The contents remain readable. */
+    /**
+     * Calls a listener with each current key, and then with each key that changes, until the mirror is closed. The
+     * entry is empty if the key is gone. Each listener has a thread of its own. A slow listener skips intermediate
+     * states and may get a state twice, but it always gets the latest one. An exception is logged.
+     */
+    public void onChange(BiConsumer<String, Optional<Entry>> listener) {
+        MirrorListener added = new MirrorListener(this, Objects.requireNonNull(listener, "listener"));
+        listeners.add(added);
+        added.changed(entries().keySet());
+        if (!isClosed) {
+            added.start();
+        }
+    }
+
+    /** Stops the updates and the listeners. The contents remain readable. */
     @Override
     public void close() {
         isClosed = true;
         follower.interrupt();
+        listeners.forEach(MirrorListener::close);
     }
 
     /** After the first sync, no failure is final: a token may be replaced, and a node may be upgraded. */
@@ -90,6 +112,7 @@ public final class Mirror implements AutoCloseable {
             }
         } finally {
             firstSync.completeExceptionally(new ClientFailure("the thread of the mirror has ended"));
+            close();
         }
     }
 
@@ -135,16 +158,15 @@ public final class Mirror implements AutoCloseable {
         public void received(String event, Json data) {
             String key = data.text("key");
             switch (event) {
-                case "put" -> Entry.of(nodes, key, data).ifPresentOrElse(entry -> entries.put(key, entry),
-                        () -> entries.remove(key));
-                case "delete", "expire" -> entries.remove(key);
+                case "put" -> store(key, Entry.of(nodes, key, data).orElse(null));
+                case "delete", "expire" -> store(key, null);
                 case "reset" -> {
                     entries = new ConcurrentHashMap<>();
                     isComplete = false;
                     isSynced = false;
                 }
                 case "synced" -> {
-                    visible = entries;
+                    publish();
                     isComplete = true;
                     isSynced = true;
                     firstSync.complete(true);
@@ -152,6 +174,25 @@ public final class Mirror implements AutoCloseable {
                 default -> { // of a later version
                 }
             }
+        }
+
+        private void store(String key, @Nullable Entry entry) {
+            Entry previous = entry == null ? entries.remove(key) : entries.put(key, entry);
+            if (isComplete && differ(previous, entry)) {
+                listeners.forEach(listener -> listener.changed(List.of(key)));
+            }
+        }
+
+        private void publish() {
+            Map<String, Entry> previous = visible;
+            visible = entries;
+            listeners.forEach(listener -> listener.changed(Stream.concat(previous.keySet().stream(),
+                    entries.keySet().stream()).filter(key -> differ(previous.get(key), entries.get(key))).toList()));
+        }
+
+        /** A stream may repeat the state of a key. The version alone may recur in a restored cluster. */
+        private static boolean differ(@Nullable Entry one, @Nullable Entry other) {
+            return one == null || other == null ? one != null || other != null : !one.hasSameState(other);
         }
 
         @Override

@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
+import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
-import io.kadmos.format.Json;
 
 /**
  * A read-modify-write of several keys. One transaction reads the keys. A second writes those that the function has
@@ -21,9 +23,11 @@ import io.kadmos.format.Json;
 final class MultiKeyUpdate {
 
     private final Nodes nodes;
+    private final @Nullable Lease guard;
     private final List<String> keys;
 
-    MultiKeyUpdate(Nodes nodes, List<String> keys) {
+    MultiKeyUpdate(Nodes nodes, @Nullable Lease guard, List<String> keys) {
+        this.guard = guard;
         this.nodes = nodes;
         this.keys = keys.stream().distinct().toList();
     }
@@ -47,7 +51,7 @@ final class MultiKeyUpdate {
 
     private Map<String, Entry> read() {
         Map<String, Entry> current = new LinkedHashMap<>();
-        Transaction.run(nodes, List.of(), keys.stream().map(Operation::get).toList())
+        Transaction.run(nodes, guard, keys.stream().map(Operation::get).toList())
                 .forEach(result -> result.entry().ifPresent(entry -> current.put(entry.key(), entry)));
         return current;
     }
@@ -59,10 +63,11 @@ final class MultiKeyUpdate {
             return true;
         }
         try {
-            Transaction.run(nodes, keys.stream().map(key -> unchanged(key, current)).toList(), writes);
+            Transaction.run(nodes, guard,
+                    Stream.concat(keys.stream().map(key -> unchanged(key, current)), writes.stream()).toList());
             return true;
         } catch (ClientFailure failure) {
-            if (failure.status() != 412 || failure.isOutcomeUnknown()) {
+            if (failure.status() != 412 || failure.type().equals(Lease.LOST) || failure.isOutcomeUnknown()) {
                 throw failure;
             }
             return false;
@@ -92,9 +97,8 @@ final class MultiKeyUpdate {
         return writes;
     }
 
-    private static Json unchanged(String key, Map<String, Entry> current) {
+    private static Operation unchanged(String key, Map<String, Entry> current) {
         Entry entry = current.get(key);
-        return WriteOption.fields(entry == null ? WriteOption.ifAbsent() : WriteOption.ifMatch(entry.etag()))
-                .put("key", key);
+        return Operation.check(key, entry == null ? WriteOption.ifAbsent() : WriteOption.ifMatch(entry.etag()));
     }
 }

@@ -4,17 +4,20 @@ import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /**
- * A read or write of one key in a {@linkplain KadmosClient#batch batch} or a {@linkplain KadmosClient#transact
+ * A read, write or check of one key in a {@linkplain KadmosClient#batch batch} or a {@linkplain KadmosClient#transact
  * transaction}. Immutable.
  */
 public final class Operation {
 
     static final String TEXT = "text/plain;charset=utf-8";
     static final String BINARY = "application/octet-stream";
+
+    private static final String CHECK = "check";
 
     private final String verb;
     private final String key;
@@ -44,6 +47,18 @@ public final class Operation {
         return new Operation("delete", key, new Json(), options);
     }
 
+    /**
+     * A condition of a transaction on a key that it need not write. The result is empty. A batch rejects a check.
+     *
+     * @param condition {@link WriteOption#ifMatch} or {@link WriteOption#ifAbsent}
+     */
+    public static Operation check(String key, WriteOption condition) {
+        if (!condition.isCondition()) {
+            throw new KadmosException(ClientFailure.invalid("the condition of a check must be ifMatch or ifAbsent"));
+        }
+        return new Operation(CHECK, key, new Json(), condition);
+    }
+
     private static Operation put(String key, byte[] value, String type, WriteOption[] options) {
         return new Operation("put", key, content(value, type), options);
     }
@@ -67,7 +82,11 @@ public final class Operation {
     }
 
     boolean isWrite() {
-        return !verb.equals("get");
+        return !verb.equals("get") && !isCheck();
+    }
+
+    boolean isCheck() {
+        return verb.equals(CHECK);
     }
 
     /** A new copy of the operation's line in a batch. */

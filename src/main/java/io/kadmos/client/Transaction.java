@@ -1,13 +1,17 @@
 package io.kadmos.client;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.Operation.Result;
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
 import io.kadmos.client.internal.TransactionResponse;
 import io.kadmos.format.Json;
 
@@ -19,20 +23,44 @@ final class Transaction {
 
     private Transaction() {}
 
-    /** Runs operations under their own conditions and further ones. @throws ClientFailure 412 if one does not hold */
-    static List<Result> run(Nodes nodes, List<Json> furtherConditions, List<Operation> operations) {
-        List<Json> conditions = new ArrayList<>(furtherConditions);
+    /**
+     * Runs operations under their conditions, and under a lease unless that is null.
+     *
+     * @throws ClientFailure 412 if a condition does not hold, with the type {@link Lease#LOST} for the lease
+     */
+    static List<Result> run(Nodes nodes, @Nullable Lease guard, List<Operation> operations) {
+        List<Json> conditions = new ArrayList<>();
+        if (guard != null) {
+            conditions.add(guard.condition());
+        }
         operations.forEach(operation -> operation.condition().ifPresent(conditions::add));
-        byte[] body = Request.utf8(new Json().put("if", conditions)
-                .put("then", operations.stream().map(Operation::unconditionalLine).toList()).toString());
+        byte[] body = Request.utf8(new Json().put("if", conditions).put("then", operations.stream()
+                .filter(operation -> !operation.isCheck()).map(Operation::unconditionalLine).toList()).toString());
+        Nodes.Handler<TransactionResponse> reader = guard == null
+                ? TransactionResponse::read
+                : Transaction::readGuarded;
         TransactionResponse response = operations.stream().anyMatch(Operation::isWrite)
-                ? TransactionResponse.ofWriting(nodes, body)
-                : TransactionResponse.ofReading(nodes, body);
+                ? TransactionResponse.ofWriting(nodes, body, reader)
+                : TransactionResponse.ofReading(nodes, body, reader);
+        if (guard != null && response.failed().stream().anyMatch(condition -> condition.number("index") == 0)) {
+            throw guard.markEnded();
+        }
         if (!response.failed().isEmpty()) {
             throw new ClientFailure(412, "/problems/precondition-failed", response.describeFailed());
         }
-        List<Json> results = response.results();
-        return IntStream.range(0, operations.size()).mapToObj(i -> result(operations.get(i), results.get(i))).toList();
+        Iterator<Json> fields = response.results().iterator();
+        List<Result> results = new ArrayList<>();
+        operations
+                .forEach(operation -> results.add(result(operation, operation.isCheck() ? new Json() : fields.next())));
+        return List.copyOf(results);
+    }
+
+    /** The first condition is a lease that a node has granted, so only version 0.5.0 finds it malformed. */
+    private static TransactionResponse readGuarded(Response response) throws IOException {
+        if (response.status() == 400 && response.problemDetail().startsWith("if[0]")) {
+            throw new Response.TooOld("a transaction that a lock guards", "0.6.0");
+        }
+        return TransactionResponse.read(response);
     }
 
     private static Result result(Operation operation, Json fields) {

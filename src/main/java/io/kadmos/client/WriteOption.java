@@ -48,7 +48,7 @@ public final class WriteOption {
         return fields(Stream.of(options).filter(option -> !option.isCondition()).toArray(WriteOption[]::new));
     }
 
-    private boolean isCondition() {
+    boolean isCondition() {
         return name.equals("ifMatch") || name.equals("ifNoneMatch");
     }
 

@@ -36,6 +36,7 @@ import io.kadmos.client.internal.Exchanges;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
+import io.kadmos.client.internal.Tls;
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TestAuthority;

@@ -39,6 +39,7 @@ import io.kadmos.client.internal.Exchanges;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
+import io.kadmos.client.internal.Tls;
 
 /** Help, usage errors, and retries against a server that fails in a chosen way. */
 final class CliTest {

@@ -111,6 +111,32 @@ final class ClientIT extends ClientScenario {
     }
 
     @Test
+    void anAdditionWhoseResponseIsLostIsAppliedOnce() {
+        assertThat(client.add("counter", -5, HOUR)).hasValue(-5);
+        once("add", Exchange::deliver);
+        assertThat(client.add("counter", 7)).hasValue(2);
+        once("add", exchange -> {
+            exchange.deliver();
+            other.add("counter", 10);
+        });
+        assertThat(client.add("counter", 1)).isEmpty();
+        assertThat(text("counter")).isEqualTo("13");
+        assertThat(other.get("counter").orElseThrow().expiresAt()).isPresent();
+    }
+
+    /** In UTF-16, the emoji would sort before the bound. */
+    @ParameterizedTest
+    @ValueSource(strings = {"before=", "ignored="})
+    void listsBetweenBoundsEvenIfTheNodeIgnoresTheUpperOne(String parameter) {
+        List.of("a", "b", "c", "d", "\uff5e", "😀").forEach(name -> other.put("range/" + name, name));
+        proxy.use(exchange -> exchange.replace("before=", "limit=2&" + parameter).forward());
+        KeyRange range = KeyRange.prefix("range/").after("range/a").before("range/\uff5e");
+        assertThat(client.keys(range)).containsExactly("range/b", "range/c", "range/d");
+        assertThat(client.list(range).map(Entry::text)).containsExactly("b", "c", "d");
+        assertThat(failureOf(() -> range.before("")).type()).isEqualTo("/client/invalid-argument");
+    }
+
+    @Test
     void anUpdateKeepsTheExpiryAndTheContentType() {
         other.put("session", "1", WriteOption.ttl(HOUR), WriteOption.contentType("application/json"));
         Entry before = other.get("session").orElseThrow();

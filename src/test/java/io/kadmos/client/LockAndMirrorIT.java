@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -103,6 +104,8 @@ final class LockAndMirrorIT extends ClientScenario {
         once("follow", exchange -> exchange.forwardUpTo(3000));
         try (Mirror mirror = client.mirror("m/")) {
             assertThat(texts(mirror.entries().values())).hasSize(51).isEqualTo(texts(other.list("m/").toList()));
+            Map<String, Entry> heard = new ConcurrentHashMap<>();
+            mirror.onChange((key, entry) -> heard.compute(key, (_, _) -> entry.orElse(null)));
             other.delete("m/0");
             await().atMost(TIMEOUT).until(() -> mirror.get("m/0").isEmpty());
 
@@ -122,6 +125,33 @@ final class LockAndMirrorIT extends ClientScenario {
             await().atMost(TIMEOUT).until(mirror::isSynced);
             await().atMost(TIMEOUT).untilAsserted(
                     () -> assertThat(texts(mirror.entries().values())).isEqualTo(texts(other.list("m/").toList())));
+            await().atMost(TIMEOUT).untilAsserted(
+                    () -> assertThat(texts(heard.values())).isEqualTo(texts(mirror.entries().values())));
+        }
+    }
+
+    @Test
+    void aBlockedOrFailingListenerDelaysNothingElseAndGetsTheLatestState() {
+        other.put("heard/a", "1");
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        List<String> slow = new CopyOnWriteArrayList<>();
+        List<String> failing = new CopyOnWriteArrayList<>();
+        try (Mirror mirror = client.mirror("heard/")) {
+            mirror.onChange((_, entry) -> {
+                slow.add(entry.orElseThrow().text());
+                gate.join();
+            });
+            mirror.onChange((_, entry) -> {
+                failing.add(entry.orElseThrow().text());
+                throw new IllegalStateException("a bug in the listener");
+            });
+            await().atMost(TIMEOUT).until(() -> slow.contains("1"));
+            for (String value : List.of("2", "3")) {
+                other.put("heard/a", value);
+                await().atMost(TIMEOUT).until(() -> failing.contains(value));
+            }
+            gate.complete(true);
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(slow).containsExactly("1", "3"));
         }
     }
 

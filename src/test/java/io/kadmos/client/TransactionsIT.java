@@ -47,6 +47,55 @@ final class TransactionsIT extends ClientScenario {
     }
 
     @Test
+    void appliesNothingIfACheckFails() {
+        String etag = other.put("check/a", "1");
+        List<Operation> operations = List.of(Operation.check("check/a", WriteOption.ifMatch(etag)),
+                Operation.get("check/a"), Operation.check("check/none", WriteOption.ifAbsent()),
+                Operation.put("check/b", "1"));
+        assertThat(client.transact(operations)).map(result -> result.etag().isPresent())
+                .containsExactly(false, true, false, true);
+        other.delete("check/b");
+        other.put("check/a", "2");
+
+        assertThat(failureOf(() -> client.transact(operations))).returns(412, KadmosException::status);
+        assertThat(failureOf(() -> client.transact(operations.subList(0, 1)))).returns(412, KadmosException::status);
+        assertThat(failureOf(() -> client.batch(operations)).type()).isEqualTo("/client/invalid-argument");
+        assertThat(failureOf(() -> Operation.check("k", WriteOption.ttl(HOUR)))).hasMessageContaining("ifMatch");
+        assertThat(other.get("check/b")).isEmpty();
+    }
+
+    @Test
+    void aGuardedTransactionWritesOnlyWhileItsLockIsHeld() {
+        Lock lock = client.lock("guard/lock", HOUR);
+        client.transact(lock, List.of(Operation.put("guard/a", "1")));
+        assertThat(
+                failureOf(() -> client.transact(lock, List.of(Operation.put("guard/a", "2", WriteOption.ifAbsent()))))
+                        .type())
+                .isEqualTo("/problems/precondition-failed");
+        assertThat(lock.isHeld()).isTrue();
+        other.delete("guard/lock");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(failureOf(() -> client.transact(lock, List.of(Operation.put("guard/a", "3")))))
+                    .returns("/problems/lock-lost", KadmosException::type).returns(412, KadmosException::status)
+                    .returns(false, KadmosException::isOutcomeUnknown);
+            assertThat(lock.isHeld()).isFalse();
+        }
+        assertThat(other.get("guard/a").orElseThrow().text()).isEqualTo("1");
+    }
+
+    @Test
+    void aGuardedUpdateEndsWhenItsLockIsLost() {
+        Lock lock = client.lock("guarded/lock", HOUR);
+        client.updateAll(lock, List.of("guarded/a"), values -> values.put("guarded/a", "1"));
+        assertThat(failureOf(() -> client.updateAll(lock, List.of("guarded/a"), values -> {
+            other.delete("guarded/lock");
+            values.put("guarded/a", "2");
+        })).type()).isEqualTo("/problems/lock-lost");
+        assertThat(other.get("guarded/a").orElseThrow().text()).isEqualTo("1");
+    }
+
+    @Test
     void aFailedReadHasNoUnknownOutcome() {
         once("/txn", _ -> proxy.use(exchange -> exchange.respond(401, "text/html", "")));
         assertThat(failureOf(() -> client.transact(List.of(Operation.get("k")))).isOutcomeUnknown()).isFalse();

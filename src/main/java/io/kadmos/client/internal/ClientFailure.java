@@ -1,5 +1,10 @@
 package io.kadmos.client.internal;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
 /** Ends an operation without a further retry. */
 public class ClientFailure extends RuntimeException {
 
@@ -35,6 +40,12 @@ public class ClientFailure extends RuntimeException {
 
     public static ClientFailure invalid(String message) {
         return new ClientFailure(0, INVALID, message);
+    }
+
+    static ClientFailure unreadable(Path file, IOException cause) {
+        String reason = cause instanceof AccessDeniedException ? "permission denied" : describe(cause);
+        return new ClientFailure("cannot read " + file + ": "
+                + (cause instanceof NoSuchFileException ? "no such file or directory" : reason), cause);
     }
 
     /** The failure of a thread whose interrupt has just been caught. Restores the interrupt. */

@@ -73,7 +73,7 @@ public final class KeyListing {
                 throw new IOException("the listing failed: " + line);
             }
             last = nameOf(entry);
-            if (isPastBound(last)) {
+            if (isPastBound(last, range.before())) {
                 break;
             }
             String before = range.before();
@@ -91,8 +91,7 @@ public final class KeyListing {
     }
 
     /** Version 0.5.0 ignores the bound. Keys are ordered by their UTF-8 bytes, unlike Java's strings. */
-    private boolean isPastBound(String name) {
-        String before = range.before();
+    public static boolean isPastBound(String name, @Nullable String before) {
         return before != null && Arrays.compareUnsigned(Request.utf8(name), Request.utf8(before)) >= 0;
     }
 }

@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.format.Json;
+
 /**
  * A lock that a thread renews after each third of its TTL. The TTL is counted from before the request that was
  * confirmed. The lock counts as lost when two thirds have passed, which leaves the holder a third to stop. A lost lock
@@ -119,6 +121,27 @@ public final class Lease {
     /** The value of the header {@code Kadmos-Lease}, with which a transaction names this acquisition. */
     public String id() {
         return grant.id();
+    }
+
+    /** The condition of a transaction that this lease lasts. @throws ClientFailure 412 unless the lock is held */
+    public Json condition() {
+        if (!isHeld()) {
+            throw notHeld(412);
+        }
+        return new Json().put("key", key).put("lease", grant.id());
+    }
+
+    /** Records that the {@link #condition} did not hold, and returns the failure of that transaction. */
+    public synchronized ClientFailure markEnded() {
+        if (isHeld()) {
+            lossReason = "a transaction found that its lease had ended";
+        }
+        return notHeld(412);
+    }
+
+    private ClientFailure notHeld(int status) {
+        return new ClientFailure(status, LOST,
+                "the lock " + key + lossReason().map(reason -> " was lost, because " + reason).orElse(" is closed"));
     }
 
     public long fence() {
@@ -233,9 +256,8 @@ public final class Lease {
                 Thread.currentThread().interrupt();
             }
         }
-        Optional<String> reason = lossReason();
-        if (reason.isPresent()) {
-            throw new ClientFailure(0, LOST, "the lock " + key + " was lost, because " + reason.get());
+        if (lossReason().isPresent()) {
+            throw notHeld(0);
         }
         if (failure != null) {
             throw failure;

@@ -150,6 +150,15 @@ public final class Response implements Closeable {
         return successful().parseBody();
     }
 
+    /** The body as a decimal integer. */
+    public long integer() throws IOException {
+        try {
+            return Long.parseLong(new String(body.readNBytes(MAX_PROBLEM_BYTES), StandardCharsets.UTF_8).strip());
+        } catch (NumberFormatException e) {
+            throw foreign("is not an integer");
+        }
+    }
+
     Json parseBody() throws IOException {
         return parse(new String(body.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8));
     }
@@ -222,7 +231,11 @@ public final class Response implements Closeable {
         private static final long serialVersionUID = 1;
 
         public TooOld(String feature) {
-            super("the node is too old for " + feature + ", and must have version 0.5.0 or later", true);
+            this(feature, "0.5.0");
+        }
+
+        public TooOld(String feature, String version) {
+            super("the node is too old for " + feature + ", and must have version " + version + " or later", true);
         }
     }
 }

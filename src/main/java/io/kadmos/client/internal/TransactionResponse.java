@@ -11,8 +11,14 @@ public record TransactionResponse(Json body) {
 
     /** Sends a transaction that takes effect at most once. A failed condition is no failure. */
     public static TransactionResponse ofWriting(Nodes nodes, byte[] transaction) {
+        return ofWriting(nodes, transaction, TransactionResponse::read);
+    }
+
+    /** Like {@link #ofWriting(Nodes, byte[])}, with a handler that ends in {@link #read}. */
+    public static TransactionResponse ofWriting(Nodes nodes, byte[] transaction,
+            Nodes.Handler<TransactionResponse> reader) {
         Deadline window = nodes.deadlineAfter(Nodes.RETRY_WINDOW);
-        TransactionResponse response = nodes.send(request(transaction).idempotent(), TransactionResponse::read);
+        TransactionResponse response = nodes.send(request(transaction).idempotent(), reader);
         if (window.hasPassed() && !response.failed().isEmpty()) { // perhaps because of its own first attempt
             throw new ClientFailure("after a long delay, " + response.describeFailed()).withUnknownOutcome();
         }
@@ -20,8 +26,9 @@ public record TransactionResponse(Json body) {
     }
 
     /** Sends a transaction that has only gets, so that its outcome is never unknown. */
-    public static TransactionResponse ofReading(Nodes nodes, byte[] transaction) {
-        return nodes.send(request(transaction).readOnly(), TransactionResponse::read);
+    public static TransactionResponse ofReading(Nodes nodes, byte[] transaction,
+            Nodes.Handler<TransactionResponse> reader) {
+        return nodes.send(request(transaction).readOnly(), reader);
     }
 
     private static Request request(byte[] transaction) {
@@ -29,7 +36,8 @@ public record TransactionResponse(Json body) {
                 .body(Request.Body.of(transaction)).slowIfLarge();
     }
 
-    private static TransactionResponse read(Response response) throws IOException {
+    /** Reads the results, or the conditions that did not hold. */
+    public static TransactionResponse read(Response response) throws IOException {
         String type = String.valueOf(response.header("Content-Type"));
         if (response.status() == 412 && type.startsWith("application/json")) {
             return new TransactionResponse(response.requireMember(response.parseBody(), "failed"));

@@ -1,39 +1,44 @@
-package io.kadmos.cli;
+package io.kadmos.client.internal;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
-import java.util.function.Function;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.ssl.pem.PemContent;
-
-import io.kadmos.client.internal.ClientFailure;
 
 /** The PEM files with which the client verifies nodes and identifies itself. Each is optional. */
-record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile) {
+public record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile) {
 
     private static final char[] NO_PASSWORD = {};
 
     /** A context for plain HTTP. Unlike the default one, it does not load the system's certificates. */
-    static SSLContext unused() {
+    public static SSLContext unused() {
         return context(new KeyManager[0], new TrustManager[0]);
     }
 
-    /** Loads the files. @throws Failure if one is missing or invalid */
-    SSLContext context() {
+    /** Whether one of the URLs needs a context. */
+    public static boolean isUsedBy(List<String> urls) {
+        return urls.stream().anyMatch(url -> url.matches("(?i)https:.*"));
+    }
+
+    /** Whether no file is given. */
+    public boolean isEmpty() {
+        return caFile == null && certFile == null && keyFile == null;
+    }
+
+    /** Loads the files. @throws ClientFailure if one is missing or invalid */
+    public SSLContext context() {
         try {
             return context(keyManagers(), trustManagers());
         } catch (GeneralSecurityException | IOException e) {
-            throw new Failure("cannot set up TLS: " + ClientFailure.describe(e));
+            throw new ClientFailure("cannot set up TLS: " + ClientFailure.describe(e));
         }
     }
 
@@ -52,11 +57,14 @@ record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFil
             return new KeyManager[0];
         }
         if (certFile == null || keyFile == null) {
-            throw Failure.usage("--cert-file and --key-file must be given together");
+            throw ClientFailure.invalid(certFile == null
+                    ? "the private key " + keyFile + " must be given together with its certificate (KADMOS_CERT_FILE)"
+                    : "the certificate " + certFile + " must be given together with its private key (KADMOS_KEY_FILE)");
         }
         KeyStore store = emptyStore();
-        store.setKeyEntry("client", read(keyFile, "an unencrypted private key", PemContent::getPrivateKey), NO_PASSWORD,
-                read(certFile, "a certificate", PemContent::getCertificates).toArray(Certificate[]::new));
+        List<Certificate> chain = Pem.certificates(certFile);
+        store.setKeyEntry("client", Pem.privateKey(keyFile, chain.get(0).getPublicKey()), NO_PASSWORD,
+                chain.toArray(Certificate[]::new));
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSWORD);
         return factory.getKeyManagers();
@@ -66,7 +74,7 @@ record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFil
         KeyStore store = null;
         if (caFile != null) {
             store = emptyStore();
-            for (X509Certificate certificate : read(caFile, "a certificate", PemContent::getCertificates)) {
+            for (Certificate certificate : Pem.certificates(caFile)) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
         }
@@ -79,18 +87,5 @@ record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFil
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, NO_PASSWORD);
         return store;
-    }
-
-    private static <T> T read(Path file, String expected, Function<PemContent, @Nullable T> parse) {
-        try (var in = Files.newInputStream(file)) {
-            T parsed = parse.apply(PemContent.load(in));
-            if (parsed != null) {
-                return parsed;
-            }
-        } catch (IOException e) {
-            throw Failure.cannot("read " + file, e);
-        } catch (IllegalStateException | IllegalArgumentException _) { // reported below
-        }
-        throw new Failure(file + " must contain " + expected + " in PEM format");
     }
 }

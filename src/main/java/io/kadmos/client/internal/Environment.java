@@ -1,0 +1,43 @@
+package io.kadmos.client.internal;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The environment variables that configure a client. Each method takes the option that overrides its variable.
+ *
+ * @param variables returns a variable without surrounding white space; empty if it is unset or blank
+ */
+public record Environment(Function<String, Optional<String>> variables, OptionNames names) {
+
+    public static final String DEFAULT_URL = "http://localhost:8080";
+
+    /** The {@linkplain Nodes#checked checked} URLs, of which there is at least one. */
+    public List<String> urls(@Nullable String option) {
+        String all = Optional.ofNullable(option).or(() -> variables.apply("KADMOS_URL")).orElse(DEFAULT_URL);
+        List<String> urls = Stream.of(all.split(",")).map(String::strip).filter(url -> !url.isEmpty())
+                .map(url -> Nodes.checked(url, names)).toList();
+        if (urls.isEmpty()) {
+            throw ClientFailure.invalid(names.url() + " must name at least one node");
+        }
+        return urls;
+    }
+
+    public Optional<String> token() {
+        return variables.apply("KADMOS_TOKEN").map(token -> TokenFile.checked(token, "KADMOS_TOKEN"));
+    }
+
+    /** The PEM files, which are not read yet. */
+    public Tls tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile) {
+        return new Tls(file(caFile, "KADMOS_CA_FILE"), file(certFile, "KADMOS_CERT_FILE"),
+                file(keyFile, "KADMOS_KEY_FILE"));
+    }
+
+    private @Nullable Path file(@Nullable Path option, String variable) {
+        return option != null ? option : variables.apply(variable).map(Path::of).orElse(null);
+    }
+}
