@@ -157,7 +157,9 @@ final class Batch {
             }
             if (!operation.isWrite() && (status == 200 || status == 404 || status == 413)) {
                 try { // 413 stands for a large value, which needs a request of its own
-                    Entry entry = status == 404 ? null : Entry.of(nodes, operation.key(), answer).orElse(null);
+                    Entry entry = status == 404
+                            ? null
+                            : Entry.of(nodes, operation.key(), answer).map(Entry::requireValue).orElse(null);
                     return new Result(entry, entry == null ? null : entry.etag(), null);
                 } catch (ClientFailure e) {
                     return failed(e);

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
@@ -19,13 +20,13 @@ public final class Entry {
     private static final int MAX_BYTES = 64 << 20;
 
     private final String key;
-    private final byte[] value;
+    private final byte @Nullable [] value;
     private final String etag;
     private final String contentType;
     private final String contentEncoding;
     private final String expiresAt;
 
-    private Entry(String key, byte[] value, Json fields) {
+    private Entry(String key, byte @Nullable [] value, Json fields) {
         this.key = key;
         this.value = value;
         this.etag = fields.text("etag");
@@ -34,28 +35,30 @@ public final class Entry {
         this.expiresAt = fields.text("expiresAt");
     }
 
-    /** Reads a key. A read that breaks starts again, so that a concurrent write cannot make it fail. */
+    /** Reads a key. @throws ClientFailure if its value is too large */
     static Optional<Entry> read(Nodes nodes, String key) {
+        return readOmittingLarge(nodes, key).map(Entry::requireValue);
+    }
+
+    /** A read that breaks starts again, so that a concurrent write cannot make it fail. */
+    private static Optional<Entry> readOmittingLarge(Nodes nodes, String key) {
         return nodes.send(Request.ofKey("GET", key), response -> {
             if (response.isAbsent()) {
                 return Optional.empty();
             }
             response.confirmedBy("Kadmos-Version").allowPauses();
             byte[] value = response.length() > MAX_BYTES ? null : response.body().readNBytes(MAX_BYTES + 1);
-            if (value == null || value.length > MAX_BYTES) {
-                throw new ClientFailure("the value of " + key + " must be read with download(), because it has more"
-                        + " than 64 MiB");
-            }
-            return Optional.of(new Entry(key, value, new Json().put("etag", response.header("Kadmos-Version"))
-                    .put("contentType", response.header("Content-Type"))
-                    .put("contentEncoding", response.header("Content-Encoding"))
-                    .put("expiresAt", response.header("Kadmos-Expires-At"))));
+            return Optional.of(new Entry(key, value == null || value.length > MAX_BYTES ? null : value,
+                    new Json().put("etag", response.header("Kadmos-Version"))
+                            .put("contentType", response.header("Content-Type"))
+                            .put("contentEncoding", response.header("Content-Encoding"))
+                            .put("expiresAt", response.header("Kadmos-Expires-At"))));
         });
     }
 
     /** The entry in a listing, event or batch result. If its value was omitted, the key is read and may be gone. */
     static Optional<Entry> of(Nodes nodes, String key, Json fields) {
-        return within(key, fields).or(() -> read(nodes, key));
+        return within(key, fields).or(() -> readOmittingLarge(nodes, key));
     }
 
     /** The entry whose value is in these fields; empty if they have no value. */
@@ -72,19 +75,28 @@ public final class Entry {
         return key;
     }
 
-    /** A copy of the value, as it is stored. */
+    /** False if a listing or a mirror has omitted a value of more than 64 MiB, which only a download can read. */
+    public boolean hasValue() {
+        return value != null;
+    }
+
+    /**
+     * A copy of the value, as it is stored.
+     *
+     * @throws KadmosException unless the entry {@linkplain #hasValue has its value}
+     */
     public byte[] bytes() {
-        return value.clone();
+        return value().clone();
     }
 
     /**
      * The value as text.
      *
-     * @throws KadmosException if the value is not valid UTF-8
+     * @throws KadmosException if the value is not valid UTF-8, or is {@linkplain #hasValue omitted}
      */
     public String text() {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString();
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value())).toString();
         } catch (CharacterCodingException e) {
             throw new KadmosException(new ClientFailure("the value of " + key + " must be UTF-8 to be read as text"));
         }
@@ -104,6 +116,25 @@ public final class Entry {
         return expiresAt.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(expiresAt));
     }
 
+    private byte[] value() {
+        if (value == null) {
+            throw new KadmosException(tooLarge());
+        }
+        return value;
+    }
+
+    Entry requireValue() {
+        if (value == null) {
+            throw tooLarge();
+        }
+        return this;
+    }
+
+    ClientFailure tooLarge() {
+        return new ClientFailure(
+                "the value of " + key + " must be read with download(), because it has more than 64 MiB");
+    }
+
     boolean hasSameState(Entry other) {
         return etag.equals(other.etag) && Arrays.equals(value, other.value);
     }
@@ -115,6 +146,6 @@ public final class Entry {
     /** Omits the value, which may be secret. */
     @Override
     public String toString() {
-        return key + " (" + value.length + " bytes, ETag " + etag + ")";
+        return key + " (" + (value == null ? "more than 64 MiB" : value.length + " bytes") + ", ETag " + etag + ")";
     }
 }

@@ -64,7 +64,7 @@ public final class Mirror implements AutoCloseable {
         }
     }
 
-    /** The entry of a key, whose name includes the prefix. */
+    /** The entry of a key, whose name includes the prefix. A huge value is {@linkplain Entry#hasValue omitted}. */
     public Optional<Entry> get(String key) {
         return Optional.ofNullable(visible.get(key));
     }
@@ -176,7 +176,16 @@ public final class Mirror implements AutoCloseable {
             }
         }
 
+        @Override
+        public boolean mayBeIdle() {
+            return firstSync.isDone();
+        }
+
         private void store(String key, @Nullable Entry entry) {
+            if (entry != null && !entry.hasValue()) {
+                KadmosClient.LOG.log(Level.WARNING,
+                        "The mirror of \"" + prefix + "\" omits a value: " + entry.tooLarge().getMessage());
+            }
             Entry previous = entry == null ? entries.remove(key) : entries.put(key, entry);
             if (isComplete && differ(previous, entry)) {
                 listeners.forEach(listener -> listener.changed(List.of(key)));
@@ -192,7 +201,7 @@ public final class Mirror implements AutoCloseable {
 
         /** A stream may repeat the state of a key. The version alone may recur in a restored cluster. */
         private static boolean differ(@Nullable Entry one, @Nullable Entry other) {
-            return one == null || other == null ? one != null || other != null : !one.hasSameState(other);
+            return one == null ? other != null : (other == null || !one.hasSameState(other));
         }
 
         @Override

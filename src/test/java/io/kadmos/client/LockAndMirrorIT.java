@@ -155,6 +155,30 @@ final class LockAndMirrorIT extends ClientScenario {
         }
     }
 
+    @Test
+    void aValueThatIsTooLargeIsReportedAndStopsNoOtherKey() {
+        other.put("huge/a", "small");
+        try (Mirror early = client.mirror("huge/")) {
+            String etag = other.put("huge/a", new byte[65 << 20]);
+            other.put("huge/b", "later");
+            await().atMost(TIMEOUT).until(() -> early.get("huge/b").isPresent()
+                    && early.get("huge/a").orElseThrow().etag().equals(etag));
+            try (Mirror late = client.mirror("huge/")) {
+                for (List<Entry> entries : List.of(List.copyOf(early.entries().values()),
+                        List.copyOf(late.entries().values()), client.list("huge/").toList())) {
+                    assertThat(entries).map(Entry::hasValue).containsExactly(false, true);
+                    assertThat(failureOf(entries.getFirst()::text)).hasMessageContaining("huge/a", "64 MiB");
+                    assertThat(failureOf(entries.getFirst()::bytes)).hasMessageContaining("download");
+                }
+            }
+            assertThat(failureOf(() -> client.get("huge/a"))).hasMessageContaining("64 MiB");
+            assertThat(client.batch(List.of(Operation.get("huge/a"))).getFirst().failure()).isPresent();
+            other.put("huge/a", "small again");
+            await().atMost(TIMEOUT).until(() -> early.get("huge/a").orElseThrow().hasValue());
+            assertThat(early.get("huge/a").orElseThrow().text()).isEqualTo("small again");
+        }
+    }
+
     private String idOfAnotherStream() {
         try (var lines = gateway.lines("/kv/?prefix=other/&follow").body()) {
             return lines.filter(line -> line.startsWith("id:")).findFirst().orElseThrow().substring(3).strip();

@@ -29,6 +29,11 @@ public final class ChangeStream {
 
         void received(String event, Json data);
 
+        /** Whether a new stream restarts the retry time even if it has no event. */
+        default boolean mayBeIdle() {
+            return true;
+        }
+
         /** The connection has ended. */
         default void disconnected() {}
     }
@@ -56,7 +61,9 @@ public final class ChangeStream {
         listener.check(response);
         BufferedReader lines = response.lines("text/event-stream");
         listener.opened(response);
-        response.progressed();
+        if (listener.mayBeIdle()) {
+            response.progressed();
+        }
         Map<String, String> fields = new HashMap<>();
         String reason = "the node ended the stream";
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -78,6 +85,7 @@ public final class ChangeStream {
         String data = fields.get("data");
         if (event != null && data != null) {
             listener.received(event, response.parse(data));
+            response.progressed();
         }
         lastId = fields.getOrDefault("id", lastId);
     }
