@@ -65,7 +65,7 @@ public final class KadmosClient implements AutoCloseable {
     @FunctionalInterface
     public interface Source {
 
-        /** Returns a new stream for each attempt. The client closes the stream. */
+        /** Returns a new stream, which the client closes. The upload fails if it is shorter than an earlier one. */
         InputStream open() throws IOException;
     }
 
@@ -146,7 +146,7 @@ public final class KadmosClient implements AutoCloseable {
 
     /** Stores a value of any size without holding it in memory, and returns the new ETag. */
     public String upload(String key, Source value, WriteOption... options) {
-        try (Upload upload = new Upload(value)) {
+        try (Upload upload = new Upload(nodes, value)) {
             return translating(() -> put(key, Operation.BINARY, options, upload::nextAttempt));
         }
     }
@@ -291,12 +291,15 @@ public final class KadmosClient implements AutoCloseable {
      * @param ttl how long the lock outlives a client that has crashed; at least one second
      */
     public Lock lock(String key, Duration ttl) {
-        return acquire(key, ttl, Deadline.never()).orElseThrow();
+        return new Lock(translating(() -> Lease.acquire(nodes, key, ttl, Deadline.never(), () -> {})).orElseThrow());
     }
 
-    /** Like {@link #lock}, but empty if another client still holds the lock after the wait, which may be zero. */
+    /**
+     * Like {@link #lock}, but empty if another client still holds the lock after the wait, which may be zero. An outage
+     * is retried for the whole wait. The method throws at most eight seconds later if no node has responded by then.
+     */
     public Optional<Lock> tryLock(String key, Duration ttl, Duration wait) {
-        return acquire(key, ttl, Deadline.after(wait));
+        return translating(() -> Lease.tryAcquire(nodes, key, ttl, wait)).map(Lock::new);
     }
 
     /** Copies all keys with a prefix into memory, returns when they have arrived, and then keeps them up to date. */
@@ -304,14 +307,13 @@ public final class KadmosClient implements AutoCloseable {
         return translating(() -> Mirror.open(nodes, Objects.requireNonNull(prefix, "prefix")));
     }
 
-    /** Ends all requests and mirrors. A lock that is still open is no longer renewed, so it is lost. */
+    /**
+     * Ends all requests and mirrors, and waits up to five seconds for acquisitions of locks to clean up. A lock that is
+     * still open is no longer renewed, so it is lost unless it is closed soon.
+     */
     @Override
     public void close() {
         exchanges.close();
-    }
-
-    private Optional<Lock> acquire(String key, Duration ttl, Deadline deadline) {
-        return translating(() -> Lease.acquire(nodes, key, ttl, deadline, () -> {})).map(Lock::new);
     }
 
     private OptionalLong add(Request request, long amount) {

@@ -18,6 +18,9 @@ public final class KadmosException extends RuntimeException {
         this.status = failure.status();
         this.type = failure.type();
         this.isOutcomeUnknown = failure.isOutcomeUnknown();
+        for (Throwable suppressed : failure.getSuppressed()) {
+            addSuppressed(suppressed);
+        }
     }
 
     static <T> T translating(Supplier<T> operation) {

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -229,6 +235,57 @@ final class ClientIT extends ClientScenario {
         assertThat(client.batch(List.of(Operation.get("large"))).getFirst().entry().orElseThrow().bytes().length)
                 .isEqualTo(value.length);
         assertThat(client.download("large/absent", copy)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"same", "wrapped"})
+    void aRetriedUploadFailsIfItsSourceReturnsAUsedStream(String kind) {
+        InputStream used = new ByteArrayInputStream(new byte[100_000]);
+        once("PUT", Exchange::hangUp);
+        assertThat(failureOf(
+                () -> client.upload("used/" + kind, () -> kind.equals("same") ? used : new BufferedInputStream(used))))
+                .hasMessageContaining("new stream").returns(true, KadmosException::isOutcomeUnknown);
+        assertThat(other.get("used/" + kind)).isEmpty();
+    }
+
+    /** The rest of the stream begins with the same bytes, and is longer than the part that was sent. */
+    @Test
+    void aRetriedUploadFailsIfItsSourceReturnsAPartlyUsedStream() throws IOException {
+        InputStream used = new ByteArrayInputStream(new byte[40 << 20]);
+        try (ServerSocket breaking = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                KadmosClient two = KadmosClient.connect("http://127.0.0.1:" + breaking.getLocalPort(), proxy.url())) {
+            CompletableFuture<byte[]> begun = CompletableFuture.supplyAsync(() -> {
+                try (Socket socket = breaking.accept()) {
+                    socket.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                    return socket.getInputStream().readNBytes(50_000);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }, task -> Thread.ofPlatform().daemon().start(task));
+            assertThat(failureOf(() -> two.upload("used/partly", () -> used))).hasMessageContaining("new stream");
+            assertThat(begun.join()).hasSize(50_000);
+        }
+        assertThat(other.get("used/partly")).isEmpty();
+    }
+
+    @Test
+    void aRetriedUploadAcceptsAStreamThatIsRewoundOrUnread() throws IOException {
+        ByteArrayInputStream stream = new ByteArrayInputStream(new byte[100_000]);
+        KadmosClient.Source rewinding = () -> {
+            stream.reset();
+            return stream;
+        };
+        once("PUT", Exchange::hangUp);
+        client.upload("rewound", rewinding);
+        assertThat(other.get("rewound").orElseThrow().bytes().length).isEqualTo(100_000);
+
+        stream.reset();
+        proxy.close();
+        try (KadmosClient two = KadmosClient.connect(proxy.url(),
+                "http://127.0.0.1:" + gateway.port("local.server.port"))) {
+            two.upload("unread", () -> stream);
+        }
+        assertThat(other.get("unread").orElseThrow().bytes().length).isEqualTo(100_000);
     }
 
     @Test

@@ -22,6 +22,8 @@ final class Attempt {
     private volatile long sinceNanos = System.nanoTime();
     private volatile long extraSeconds;
     private volatile @Nullable Deadline retryWindow;
+    private boolean hasOpenedBody;
+    private boolean hasEnded;
 
     Attempt(Duration idleLimit, Deadline deadline, InstantSource clock) {
         this.idleLimit = idleLimit;
@@ -36,6 +38,32 @@ final class Attempt {
     void progressed() {
         sinceNanos = System.nanoTime();
         extraSeconds = 0;
+    }
+
+    /** Records that the HTTP client begins to read the request body, and returns false if it has done so before. */
+    synchronized boolean openBody() {
+        boolean isFirst = !hasOpenedBody;
+        hasOpenedBody = true;
+        return isFirst;
+    }
+
+    synchronized boolean hasOpenedBody() {
+        return hasOpenedBody;
+    }
+
+    /** Keeps the rest of the request body from being sent, so that {@link #retryWindow} is final. */
+    synchronized void end() {
+        hasEnded = true;
+    }
+
+    /** Records a part of the request body, and returns false if it must not be sent. */
+    synchronized boolean admit(long bytesSoFar, boolean isLast) {
+        if (!hasEnded && isLast) {
+            sent(bytesSoFar);
+        } else if (!hasEnded) {
+            progressed();
+        }
+        return !hasEnded;
     }
 
     /** The whole request is on its way, so it can be applied. Behind a buffering proxy, the node's work begins now. */
@@ -55,7 +83,7 @@ final class Attempt {
     /** How long to wait before the next call. @throws IOException if a time limit has passed */
     long nextWaitNanos(BooleanSupplier isClosed) throws IOException {
         if (isClosed.getAsBoolean()) {
-            throw new ClientFailure("the client is closed");
+            throw ClientFailure.closed();
         }
         if (deadline.hasPassed()) {
             throw new HttpTimeoutException("no response in time");

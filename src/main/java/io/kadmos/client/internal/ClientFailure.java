@@ -48,6 +48,10 @@ public class ClientFailure extends RuntimeException {
                 + (cause instanceof NoSuchFileException ? "no such file or directory" : reason), cause);
     }
 
+    static ClientFailure closed() {
+        return new ClientFailure("the client is closed");
+    }
+
     /** The failure of a thread whose interrupt has just been caught. Restores the interrupt. */
     public static ClientFailure interrupted() {
         Thread.currentThread().interrupt();

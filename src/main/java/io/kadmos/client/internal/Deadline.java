@@ -11,6 +11,7 @@ import java.time.InstantSource;
 public final class Deadline {
 
     private static final Duration LONGEST = Duration.ofDays(100 * 365);
+    private static final Deadline NEVER = after(LONGEST);
 
     private final InstantSource clock;
     private final long nanos;
@@ -32,7 +33,12 @@ public final class Deadline {
     }
 
     public static Deadline never() {
-        return after(LONGEST);
+        return NEVER;
+    }
+
+    /** Whether this is {@link #never}, and not a deadline that somebody has chosen. */
+    boolean isNever() {
+        return equals(NEVER);
     }
 
     public Deadline plus(Duration duration) {

@@ -4,6 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,10 +16,17 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -26,10 +35,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one request to one node. The time limit counts only time without progress, so a transfer may take any time.
  * Redirects are not followed, so the token reaches only the given URLs. Thread-safe.
+ *
+ * <p>
+ * {@code HttpClient.sendAsync} completes through the common pool, which the application can occupy. Each request
+ * therefore calls {@code send} on a thread of this class, while the caller watches the time limits.
  */
 public final class Exchanges {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LINGER_TIME = Duration.ofSeconds(1);
+    /** Enough for a cancelled request to linger, and for {@link Nodes#sendDespiteCancellation}. */
+    private static final Duration CLOSE_TIME = Duration.ofSeconds(5);
     /** Above this size, the node may reject a body before it is sent. */
     private static final int SMALL_BODY_BYTES = 1 << 20;
     private static final int MAX_ERROR_PAGE_BYTES = 8 << 10;
@@ -42,21 +58,39 @@ public final class Exchanges {
     private static final boolean HAS_RECENT_CLIENT = Runtime.version().feature() >= 21;
 
     private final HttpClient client;
-    private final Supplier<Optional<String>> token;
+    private final Tokens tokens;
     private final OptionNames names;
-    private volatile boolean isClosed;
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "kadmos-request");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final CountDownLatch closed = new CountDownLatch(1);
+    /** Work that delays {@link #close} holds the read lock. */
+    private final ReadWriteLock unfinished = new ReentrantReadWriteLock();
 
     /** Creates an HTTP client, which asks for the token before each request. */
     public Exchanges(SSLContext tls, Supplier<Optional<String>> token, OptionNames names) {
         this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT)
                 .sslContext(tls).build();
-        this.token = token;
+        this.tokens = new Tokens(token);
         this.names = names;
     }
 
-    /** Ends the client's thread. The JVM would otherwise wait 300 ms at exit, because that thread is in native code. */
+    /** A client with the same options, which is closed separately. */
+    Exchanges another() {
+        return new Exchanges(client.sslContext(), tokens::current, names);
+    }
+
+    /** Ends the client's threads. The JVM would otherwise wait 300 ms at exit, because one is in native code. */
     public void close() {
-        isClosed = true;
+        closed.countDown();
+        awaitUninterruptibly(CLOSE_TIME, nanos -> {
+            if (unfinished.writeLock().tryLock(nanos, TimeUnit.NANOSECONDS)) {
+                unfinished.writeLock().unlock();
+            }
+        });
+        threads.shutdownNow();
         if (HAS_RECENT_CLIENT) {
             try {
                 HttpClient.class.getMethod("shutdownNow").invoke(client);
@@ -67,7 +101,37 @@ public final class Exchanges {
     }
 
     public boolean isClosed() {
-        return isClosed;
+        return closed.getCount() == 0;
+    }
+
+    /** Runs work that cleans up after its requests fail. {@link #close} ends the requests, and waits for the work. */
+    <T> T delayingClose(Supplier<T> work) {
+        unfinished.readLock().lock();
+        try {
+            return work.get();
+        } finally {
+            unfinished.readLock().unlock();
+        }
+    }
+
+    /** Sleeps, but no longer than the client is open. @throws ClientFailure if it is closed, or at an interrupt */
+    void pause(Duration duration) {
+        try {
+            if (closed.await(duration.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw ClientFailure.closed();
+            }
+        } catch (InterruptedException e) {
+            throw ClientFailure.interrupted();
+        }
+    }
+
+    /** Runs a task at once on another thread. */
+    void execute(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException e) {
+            throw ClientFailure.closed();
+        }
     }
 
     OptionNames names() {
@@ -78,12 +142,13 @@ public final class Exchanges {
     Response send(String url, Request request, Attempt attempt) throws IOException {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url + request.target()));
         request.headers().forEach(builder::header);
-        token.get().ifPresent(text -> builder.header("Authorization", "Bearer " + text));
+        (request.isUrgent() ? tokens.currentOrPrevious(this::execute) : tokens.current())
+                .ifPresent(text -> builder.header("Authorization", "Bearer " + text));
         Request.Body body = request.body();
         builder.method(request.method(), publisher(body, attempt))
                 .expectContinue(HAS_RECENT_CLIENT && body != null
                         && (body.length() < 0 || body.length() > SMALL_BODY_BYTES));
-        HttpResponse<InputStream> response = await(builder.build(), attempt);
+        HttpResponse<InputStream> response = await(builder.build(), attempt, request.isLingering());
         InputStream content = response.body();
         boolean mayRequireTls = response.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST
                 && response.sslSession().isEmpty()
@@ -109,29 +174,65 @@ public final class Exchanges {
             attempt.sent(0);
             return BodyPublishers.noBody();
         }
-        BodyPublisher stream = BodyPublishers.ofInputStream(() -> new SentBody(body, attempt));
+        BodyPublisher stream = BodyPublishers.ofInputStream(() -> new SentBody(body, attempt, !attempt.openBody()));
         return body.length() < 0 ? stream : BodyPublishers.fromPublisher(stream, body.length());
     }
 
-    private HttpResponse<InputStream> await(HttpRequest request, Attempt attempt) throws IOException {
+    private HttpResponse<InputStream> await(HttpRequest request, Attempt attempt, boolean isLingering)
+            throws IOException {
         long waitNanos = attempt.nextWaitNanos(this::isClosed);
         ReceivedBody body = new ReceivedBody(attempt, this::isClosed);
-        CompletableFuture<HttpResponse<InputStream>> pending = client.sendAsync(request, headers -> body);
+        FutureTask<HttpResponse<InputStream>> pending = new FutureTask<>(() -> client.send(request, headers -> body));
+        execute(pending);
         HttpResponse<InputStream> response = null;
         try {
-            while ((response = poll(pending, waitNanos)) == null) {
+            while ((response = poll(pending, waitNanos, attempt)) == null) {
                 waitNanos = attempt.nextWaitNanos(this::isClosed);
             }
             return response;
         } finally {
             if (response == null) {
+                attempt.end();
+                if (isLingering && attempt.retryWindow() != null && isCancelled()) {
+                    linger(pending);
+                }
                 pending.cancel(true);
                 body.close();
             }
         }
     }
 
-    private static <T> @Nullable T poll(CompletableFuture<T> pending, long waitNanos) throws IOException {
+    /** Whether the client is closed or this thread is interrupted. */
+    boolean isCancelled() {
+        return isClosed() || Thread.currentThread().isInterrupted();
+    }
+
+    private static void linger(Future<?> pending) {
+        awaitUninterruptibly(LINGER_TIME, nanos -> {
+            try {
+                pending.get(nanos, TimeUnit.NANOSECONDS);
+            } catch (ExecutionException | TimeoutException e) { // the caller reports the cancellation instead
+            }
+        });
+    }
+
+    private static void awaitUninterruptibly(Duration limit, Wait wait) {
+        Deadline deadline = Deadline.after(limit);
+        boolean wasInterrupted = false;
+        for (boolean isOver = false; !isOver;) {
+            try {
+                wait.atMost(deadline.remaining().toNanos());
+                isOver = true;
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private <T> @Nullable T poll(Future<T> pending, long waitNanos, Attempt attempt) throws IOException {
         try {
             return pending.get(waitNanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -144,31 +245,47 @@ public final class Exchanges {
                     throw ofBody;
                 }
             }
+            if (isClosed()) {
+                throw ClientFailure.closed();
+            }
+            if (e.getCause() instanceof ConnectException && attempt.hasOpenedBody()) { // the JDK tried to resend
+                throw new IOException("the connection broke during the request", e.getCause());
+            }
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         }
     }
 
-    /** A request body that reports its progress. */
+    @FunctionalInterface
+    private interface Wait {
+
+        void atMost(long nanos) throws InterruptedException;
+    }
+
+    /**
+     * A request body that reports its progress. It fails if the JDK resends it, because it may be readable only once,
+     * and because {@link Nodes} must know of every attempt. Some JDKs take a checked exception for the end of the body.
+     */
     private static final class SentBody extends FilterInputStream {
 
         private final Attempt attempt;
         private final long total;
+        private final boolean isResent;
         private long sent;
 
-        SentBody(Request.Body body, Attempt attempt) {
-            super(body.open().get());
+        SentBody(Request.Body body, Attempt attempt, boolean isResent) {
+            super(isResent ? nullInputStream() : body.open().get());
             this.total = body.length();
             this.attempt = attempt;
+            this.isResent = isResent;
         }
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
             int count = in.read(into, offset, length);
             sent += Math.max(0, count);
-            if (count < 0 || sent == total) {
-                attempt.sent(sent);
-            } else {
-                attempt.progressed();
+            if (isResent || !attempt.admit(sent, count < 0 || sent == total)) {
+                String reason = "the connection broke during the request";
+                throw new UncheckedIOException(reason, new IOException(reason));
             }
             return count;
         }

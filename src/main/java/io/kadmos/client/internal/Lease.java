@@ -1,16 +1,15 @@
 package io.kadmos.client.internal;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.client.internal.Acquisition.Grant;
 import io.kadmos.format.Json;
 
 /**
@@ -25,8 +24,8 @@ public final class Lease {
     public static final Duration MIN_TTL = Duration.ofSeconds(1);
     public static final Duration MAX_TTL = Duration.ofDays(3650);
 
-    /** A request that timed out may acquire the lock later, so a waiting client repeats it this often. */
-    private static final Duration LONG_POLL = Duration.ofSeconds(5);
+    /** How long the requests of {@link #tryAcquire} may last beyond its wait. */
+    private static final Duration MARGIN = Duration.ofSeconds(5);
     /** A renewal leaves a node that is silent for this part of the TTL, so that it can try three nodes. */
     private static final int ATTEMPTS_PER_TTL = 10;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
@@ -41,8 +40,6 @@ public final class Lease {
     private @Nullable String lossReason;
     private boolean isReleased;
 
-    private record Grant(String id, long fence, Deadline requestedAt) {}
-
     private Lease(Nodes nodes, String key, Duration ttl, Grant grant) {
         this.nodes = nodes;
         this.key = key;
@@ -52,70 +49,32 @@ public final class Lease {
     }
 
     /**
-     * Acquires a lock, and waits for it until the deadline if another client holds it.
+     * Acquires a lock, and waits for it until the deadline if another client holds it. Failed requests are retried for
+     * the usual time, and also until the deadline unless that is {@link Deadline#never}.
      *
      * @param waiting runs before each wait
      */
     public static Optional<Lease> acquire(Nodes nodes, String key, Duration ttl, Deadline deadline, Runnable waiting) {
+        return acquire(nodes, key, ttl, deadline, Deadline.never(), waiting);
+    }
+
+    /** Like {@link #acquire}, but fails soon after the wait even if retry time is left. */
+    public static Optional<Lease> tryAcquire(Nodes nodes, String key, Duration ttl, Duration wait) {
+        Deadline deadline = Deadline.after(wait.isNegative() ? Duration.ZERO : wait);
+        return acquire(nodes, key, ttl, deadline, deadline.plus(MARGIN), () -> {});
+    }
+
+    private static Optional<Lease> acquire(Nodes nodes, String key, Duration ttl, Deadline wait, Deadline limit,
+            Runnable waiting) {
         if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
             throw ClientFailure.invalid("the TTL of a lock must be between 1 second and 10 years");
         }
-        Request.Body holder = Request.Body.of(UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
-        int lateGrants = 0;
-        while (true) {
-            Optional<Lease> lease = request(nodes, key, ttl, holder).map(grant -> new Lease(nodes, key, ttl, grant));
-            if (lease.isPresent() && !lease.get().after(1).hasPassed()) {
-                lease.get().renewer.setDaemon(true);
-                lease.get().renewer.start();
-                return lease;
-            } else if (lease.isPresent() && ++lateGrants == ATTEMPTS_PER_TTL) {
-                throw new ClientFailure("the TTL of the lock must be longer, because the cluster needs more than a"
-                        + " third of it to respond");
-            } else if (lease.isEmpty() && deadline.hasPassed()) {
-                return lease;
-            } else if (lease.isEmpty()) {
-                waiting.run();
-                awaitFree(nodes, key, deadline.remainingUpTo(LONG_POLL));
-            }
-        }
-    }
-
-    private static Optional<Grant> request(Nodes nodes, String key, Duration ttl, Request.Body holder) {
-        AtomicReference<Deadline> requestedAt = new AtomicReference<>(nodes.deadlineAfter(Duration.ZERO));
-        try {
-            return nodes.resume(() -> {
-                requestedAt.set(nodes.deadlineAfter(Duration.ZERO));
-                return Request.ofKey("LOCK", key).parameter("lease", "").parameter("ttl", Request.text(ttl))
-                        .header("Content-Type", "text/plain").body(holder);
-            }, response -> grant(response, requestedAt.getPlain()));
-        } catch (ClientFailure failure) {
-            if (failure.type().equals(ClientFailure.NODE_TOO_OLD)) { // such a node has granted a plain lock
-                nodes.sendOnceToEach(Request.ofKey("UNLOCK", key).body(holder), Response::status,
-                        (url, reason) -> failure.addSuppressed(new IOException(url + ": " + reason)));
-            }
-            throw failure;
-        }
-    }
-
-    private static Optional<Grant> grant(Response response, Deadline requestedAt) throws IOException {
-        if (response.status() == 423) {
-            return Optional.empty();
-        }
-        String id = response.confirmedBy("Kadmos-Version").header("Kadmos-Lease");
-        String fence = response.header("Kadmos-Fence");
-        if (id == null) {
-            throw new Response.TooOld("a renewing lock");
-        }
-        if (fence == null) { // a node omits the token of a write that many others have already followed
-            throw new IOException("the response has no fencing token");
-        }
-        return Optional.of(new Grant(id, Long.parseLong(fence), requestedAt));
-    }
-
-    private static void awaitFree(Nodes nodes, String key, Duration limit) {
-        nodes.send(Request.ofKey("GET", key).parameter("wait", Request.text(limit.plusMillis(1)))
-                .header("If-None-Match", "*"),
-                response -> response.status() == 304 || response.isAbsent() || response.successful().status() > 0);
+        return nodes.delayingClose(() -> new Acquisition(nodes, key, ttl, wait, limit).run(waiting)).map(grant -> {
+            Lease lease = new Lease(nodes, key, ttl, grant);
+            lease.renewer.setDaemon(true);
+            lease.renewer.start();
+            return lease;
+        });
     }
 
     /** The value of the header {@code Kadmos-Lease}, with which a transaction names this acquisition. */
@@ -190,7 +149,7 @@ public final class Lease {
         AtomicReference<Deadline> requestedAt = new AtomicReference<>(after(0));
         nodes.resume(() -> {
             requestedAt.set(nodes.deadlineAfter(Duration.ZERO));
-            return update("renew", after(2)).parameter("ttl", Request.text(ttl));
+            return update("renew", after(2)).parameter("ttl", Request.text(ttl)).urgent();
         }, Lease::confirmed);
         synchronized (this) {
             if (isHeld()) {
@@ -231,7 +190,8 @@ public final class Lease {
     }
 
     /**
-     * Stops the renewals and releases the lock, also on an interrupted thread. Further calls do nothing.
+     * Stops the renewals and releases the lock, also on an interrupted thread and with a closed client.
+     * Further calls do nothing.
      *
      * @throws ClientFailure of the type {@link #LOST} if the lock was lost, or another if it is left to expire
      */
@@ -248,7 +208,7 @@ public final class Lease {
         boolean wasInterrupted = Thread.interrupted();
         ClientFailure failure = null;
         try {
-            nodes.send(update("unlock", expiry()), Lease::confirmed);
+            unlock();
         } catch (ClientFailure e) {
             failure = e;
         } finally {
@@ -261,6 +221,17 @@ public final class Lease {
         }
         if (failure != null) {
             throw failure;
+        }
+    }
+
+    private void unlock() {
+        try {
+            nodes.send(update("unlock", expiry()), Lease::confirmed);
+        } catch (ClientFailure failure) {
+            if (!nodes.isClosed() && !Thread.currentThread().isInterrupted()) {
+                throw failure;
+            }
+            nodes.sendDespiteCancellation(update("unlock", expiry()), Lease::confirmed);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,6 +38,7 @@ public final class Nodes {
     public static final Duration RETRY_WINDOW = Duration.ofMinutes(9);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+    private static final Duration CLEANUP_TIME = Duration.ofSeconds(3);
     private static final int PAUSE_DOUBLINGS = 2;
 
     private final List<String> urls;
@@ -101,6 +103,39 @@ public final class Nodes {
         return exchanges.isClosed();
     }
 
+    /** Checks for a cancellation. @throws ClientFailure if the client is closed or this thread is interrupted */
+    public void requireActive() {
+        if (exchanges.isCancelled()) {
+            throw isClosed() ? ClientFailure.closed() : ClientFailure.interrupted();
+        }
+    }
+
+    <T> T delayingClose(Supplier<T> work) {
+        return exchanges.delayingClose(work);
+    }
+
+    /** The part of a time that a silent node may use up, so that another node can still be tried. */
+    Duration shareOf(Duration time) {
+        return time.dividedBy(Math.min(urls.size(), 2));
+    }
+
+    /** Tries each node at most once within a short time, even on an interrupted thread and with a closed client. */
+    <T> T sendDespiteCancellation(Request request, Handler<T> handler) {
+        Exchanges spare = exchanges.another();
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            Nodes once = new Nodes(urls, spare, Duration.ZERO, warnings);
+            once.preferred = preferred;
+            once.roots.addAll(roots);
+            return once.send(request.until(Deadline.after(CLEANUP_TIME)).idleAtMost(shareOf(CLEANUP_TIME)), handler);
+        } finally {
+            spare.close();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     /** One client per node, each without failover. Among several, a node that is down does not delay the others. */
     public List<Nodes> each() {
         return urls.size() == 1
@@ -149,12 +184,13 @@ public final class Nodes {
      * Rejects a URL that leads into {@code /kv}, where every path is a key. The URL alone does not show this, because a
      * proxy may serve the API under any path. A node marks every response under {@code /kv}, even without a token.
      */
-    private void requireRoot(String url, Deadline deadline) throws IOException {
+    private void requireRoot(String url, Request request, Deadline deadline) throws IOException {
         if (URI.create(url).getRawPath().isEmpty() || roots.contains(url)) {
             return;
         }
-        Request probe = new Request("HEAD", "/openapi.json");
-        try (Response response = exchanges.send(url, probe, new Attempt(probe.idleLimit(), deadline, clock))) {
+        Request probe = new Request("HEAD", "/openapi.json").idleAtMost(request.idleLimit());
+        try (Response response = exchanges.send(url, request.isUrgent() ? probe.urgent() : probe,
+                new Attempt(probe.idleLimit(), deadline, clock))) {
             if (String.valueOf(response.header("Content-Security-Policy")).startsWith("sandbox; default-src 'none'")) {
                 throw ClientFailure
                         .invalid(url + " leads into /kv, but a URL must end before /kv; a prefix is part of KEY");
@@ -226,10 +262,8 @@ public final class Nodes {
         }
 
         private <T> T attempt(Request request, Handler<T> handler) throws IOException {
-            if (isClosed() || Thread.currentThread().isInterrupted()) {
-                throw new ClientFailure(isClosed() ? "the client is closed" : "interrupted");
-            }
-            requireRoot(urls.get(current), deadline(request));
+            requireActive();
+            requireRoot(urls.get(current), request, deadline(request));
             Attempt attempt = new Attempt(request.idleLimit(), deadline(request), clock);
             try (Response response = exchanges.send(urls.get(current), request, attempt)) {
                 mayBeReachable = true;
@@ -279,14 +313,15 @@ public final class Nodes {
 
         /** Selects the next node, and pauses after each round. @throws ClientFailure if no retry is left */
         private void prepareRetry(Request request, IOException failure) {
-            boolean mayRetry = mayRetryAfter(failure, deadline(request));
+            boolean mayRetry = mayRetryAfter(failure, request);
             current = (current + 1) % urls.size();
             preferred = current;
             if (mayRetry && ++failedAttempts % urls.size() == 0) {
                 Duration pause = FIRST_PAUSE
                         .multipliedBy(1L << Math.min(failedAttempts / urls.size() - 1, PAUSE_DOUBLINGS));
                 try {
-                    pause(deadline(request).remainingUpTo(pause.compareTo(retryAfter) < 0 ? retryAfter : pause));
+                    exchanges.pause(
+                            deadline(request).remainingUpTo(pause.compareTo(retryAfter) < 0 ? retryAfter : pause));
                 } catch (ClientFailure interrupted) {
                     throw withOutcome(interrupted, request);
                 }
@@ -301,26 +336,30 @@ public final class Nodes {
             }
         }
 
-        private boolean mayRetryAfter(IOException failure, Deadline deadline) {
+        private boolean mayRetryAfter(IOException failure, Request request) {
             if (failures.isEmpty()) {
                 firstFailureNanos = System.nanoTime();
             }
-            if (failure instanceof ConnectException ? retriesRefusals : !(failure instanceof SSLException)) {
+            if (failure instanceof ConnectException
+                    ? retriesRefusals || request.outlastsRetryTime()
+                    : !(failure instanceof SSLException)) {
                 mayBeReachable = true;
             }
             String url = urls.get(current);
+            Duration left = retryFor.minusNanos(System.nanoTime() - firstFailureNanos);
             if (failure instanceof Response.TooOld) {
                 tooOld.add(url);
             } else if (failure instanceof Response.Unavailable unavailable) {
-                retryAfter = unavailable.retryAfter().compareTo(retryFor) < 0 ? unavailable.retryAfter() : retryFor;
+                retryAfter = unavailable.retryAfter().compareTo(left) < 0 ? unavailable.retryAfter() : left;
             }
             String reason = describe(failure);
             String previous = failures.put(url, reason);
-            boolean mayRetry = !deadline.hasPassed() && !tooOld.containsAll(urls)
+            boolean mayRetry = !deadline(request).hasPassed() && !tooOld.containsAll(urls)
                     && (!failures.keySet().containsAll(urls)
-                            || (mayBeReachable && System.nanoTime() - firstFailureNanos < retryFor.toNanos()));
+                            || (mayBeReachable && (left.compareTo(Duration.ZERO) > 0 || request.outlastsRetryTime())));
             if (mayRetry && !reason.equals(previous)) {
-                warnings.accept(url + ": " + reason + "; retrying");
+                Executor reporter = request.isUrgent() ? exchanges::execute : Runnable::run;
+                reporter.execute(() -> warnings.accept(url + ": " + reason + "; retrying"));
             }
             return mayRetry;
         }

@@ -28,6 +28,9 @@ public final class Request {
     private @Nullable Body body;
     private Duration idleLimit = IDLE_LIMIT;
     private Deadline deadline = Deadline.never();
+    private @Nullable Deadline retriesUntil;
+    private boolean isUrgent;
+    private boolean isLingering;
     private boolean isIdempotent;
     private boolean isReadOnly;
 
@@ -149,6 +152,36 @@ public final class Request {
     public Request until(Deadline end) {
         deadline = end;
         return this;
+    }
+
+    /** Retries an outage until this time even if the retry time is over, and even if no node has been reached yet. */
+    Request retryingUntil(Deadline end) {
+        retriesUntil = end;
+        return this;
+    }
+
+    /** Declares that the request must not wait for code of the application. */
+    Request urgent() {
+        isUrgent = true;
+        return this;
+    }
+
+    /** Lets a cancelled attempt wait briefly for its response, so that a request that undoes it arrives later. */
+    Request lingering() {
+        isLingering = true;
+        return this;
+    }
+
+    boolean outlastsRetryTime() {
+        return retriesUntil != null && !retriesUntil.hasPassed();
+    }
+
+    boolean isUrgent() {
+        return isUrgent;
+    }
+
+    boolean isLingering() {
+        return isLingering;
     }
 
     Deadline deadline() {

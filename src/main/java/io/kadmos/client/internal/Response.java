@@ -194,6 +194,7 @@ public final class Response implements Closeable {
 
     @Override
     public void close() throws IOException {
+        attempt.end();
         body.close();
     }
 
