@@ -12,6 +12,10 @@
             <directory>${client.folder}/classes</directory>
             <outputDirectory/>
         </fileSet>
+        <fileSet>
+            <directory>${client.folder}/module</directory>
+            <outputDirectory/>
+        </fileSet>
     </fileSets>
     <files>
         <file>

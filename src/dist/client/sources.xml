@@ -23,5 +23,8 @@
             <source>LICENSE</source>
             <outputDirectory>META-INF</outputDirectory>
         </file>
+        <file>
+            <source>src/dist/client/module-info.java</source>
+        </file>
     </files>
 </assembly>
