@@ -349,37 +349,6 @@
                 </executions>
             </plugin>
 
-            <!-- Compiles the client's module descriptor, which the compiler plugin would require of the node too. -->
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>exec-maven-plugin</artifactId>
-                <version>${exec-plugin.version}</version>
-                <executions>
-                    <execution>
-                        <id>client</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>exec</goal>
-                        </goals>
-                        <configuration>
-                            <executable>javac</executable>
-                            <toolchain>jdk</toolchain>
-                            <arguments>
-                                <argument>--release=17</argument>
-                                <argument>--module-path</argument>
-                                <modulepath>
-                                    <dependency>tools.jackson.core:jackson-core</dependency>
-                                </modulepath>
-                                <argument>--patch-module=io.kadmos.client=${client.folder}/classes</argument>
-                                <argument>-d</argument>
-                                <argument>${client.folder}/module</argument>
-                                <argument>src/dist/client/module-info.java</argument>
-                            </arguments>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-
             <!-- The CycloneDX SBOM of the jar and the image, for scanners: META-INF/sbom/application.cdx.json. -->
             <plugin>
                 <groupId>org.cyclonedx</groupId>
@@ -643,6 +612,40 @@
                                     <resource>META-INF/NOTICE.txt</resource>
                                 </transformer>
                             </transformers>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+
+            <!--
+              Compiles the client's module descriptor, which the compiler plugin would require of the node too. This
+              plugin must stay after the shade plugin, whose jar the profile "aot" runs with it.
+            -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <version>${exec-plugin.version}</version>
+                <executions>
+                    <execution>
+                        <id>client</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>javac</executable>
+                            <toolchain>jdk</toolchain>
+                            <arguments>
+                                <argument>--release=17</argument>
+                                <argument>--module-path</argument>
+                                <modulepath>
+                                    <dependency>tools.jackson.core:jackson-core</dependency>
+                                </modulepath>
+                                <argument>--patch-module=io.kadmos.client=${client.folder}/classes</argument>
+                                <argument>-d</argument>
+                                <argument>${client.folder}/module</argument>
+                                <argument>src/dist/client/module-info.java</argument>
+                            </arguments>
                         </configuration>
                     </execution>
                 </executions>
