@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -18,24 +17,15 @@ import picocli.CommandLine.Spec;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Lease;
-import io.kadmos.client.internal.Nodes;
 import io.kadmos.format.Durations;
 
-/**
- * {@code kadmos lock}. The lease counts as lost a third of its TTL before it can expire. The command gets the first
- * half of that time to end after SIGTERM, and SIGKILL has the second half to take effect.
- */
+/** {@code kadmos lock}: acquires the lock, runs a {@link LockedCommand}, and releases the lock. */
 @Command(description = "Run a command while holding a lock, and return the command's exit code.", footer = {
         "%nThe command finds the lease, which guards a transaction, in KADMOS_LEASE, and the fencing token",
         "in KADMOS_FENCE. If the lock cannot be renewed, the command and all processes that it has",
         "started are stopped before the lock can expire.", "%nExample:",
         "  kadmos lock locks/report --ttl 30s -- ./report.sh --monthly"})
 final class LockCommand implements Action {
-
-    private static final int CANNOT_RUN = 127;
-    /** How long processes get to end by themselves while the lock is held. */
-    private static final Duration GRACE = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key of the lock.")
     String key = "";
@@ -51,6 +41,10 @@ final class LockCommand implements Action {
     @Option(names = "--wait", paramLabel = "DURATION",
             description = "Exit with 4 if the lock is still taken after this time, such as 0 or 5m. Default: no limit.")
     @Nullable String longestWait;
+
+    @Option(names = "--grace", paramLabel = "DURATION",
+            description = "How long processes get to end before SIGTERM, and again before SIGKILL. Default: 10s.")
+    String gracePeriod = "10s";
 
     @Mixin
     ClientOptions options = new ClientOptions();
@@ -72,11 +66,12 @@ final class LockCommand implements Action {
         }
         Duration ttl = duration("--ttl", timeToLive);
         Deadline deadline = longestWait == null ? Deadline.never() : Deadline.after(duration("--wait", longestWait));
+        Duration grace = duration("--grace", gracePeriod);
         Thread main = Thread.currentThread();
         Thread hook = new Thread(() -> stopForSignal(main));
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            int exitCode = runHolding(acquire(ttl, deadline, terminal), ttl, terminal);
+            int exitCode = runHolding(acquire(ttl, deadline, terminal), ttl, grace, terminal);
             if (exitCode != 0) {
                 throw Failure.silent(exitCode);
             }
@@ -126,49 +121,18 @@ final class LockCommand implements Action {
         return lease;
     }
 
-    private int runHolding(Lease lease, Duration ttl, Terminal terminal) {
-        try {
-            return isSignalled() ? 0 : supervise(start(lease), lease, ttl, terminal);
+    private int runHolding(Lease lease, Duration ttl, Duration grace, Terminal terminal) {
+        ProcessTree tree = new ProcessTree();
+        try (Watchdog watchdog = Watchdog.start(tree.marker(), grace); SignalWitness witness = new SignalWitness()) {
+            return isSignalled() || !lease.isHeld()
+                    ? 0
+                    : new LockedCommand(program, lease, ttl, tree, watchdog, terminal).supervise(grace,
+                            this::isSignalled, witness);
+        } catch (IOException e) {
+            throw Failure.cannot("start the watchdog of the command", e);
         } finally {
             release(lease, terminal);
         }
-    }
-
-    private ProcessTree start(Lease lease) {
-        try {
-            return ProcessTree.start(program,
-                    Map.of("KADMOS_LEASE", lease.id(), "KADMOS_FENCE", Long.toString(lease.fence())));
-        } catch (IOException e) {
-            throw new Failure(CANNOT_RUN, ClientFailure.describe(e));
-        }
-    }
-
-    /** Returns the exit code when no process of the tree is left. */
-    private int supervise(ProcessTree tree, Lease lease, Duration ttl, Terminal terminal) {
-        try {
-            while (lease.isHeld() && !isSignalled() && !tree.awaitCommand(POLL_INTERVAL)) {
-                tree.track();
-            }
-            // A terminal sends Ctrl-C to the command too, and many programs skip their cleanup at a second signal.
-            Deadline patience = Deadline.after(terminal.isInteractive() ? GRACE : Duration.ZERO);
-            while (lease.isHeld() && !patience.hasPassed() && !tree.awaitCommand(POLL_INTERVAL)) {
-                tree.track();
-            }
-            if (!lease.isHeld()) {
-                tree.terminate();
-                terminal.warn("stopping the command, because the lock is lost");
-            } else if (tree.terminate() && !isSignalled()) {
-                terminal.warn("stopping the processes that the command has left behind");
-            }
-            Duration half = ttl.dividedBy(6);
-            Deadline grace = Deadline.after(GRACE);
-            while (!grace.hasPassed() && !lease.expiry().plus(half.negated()).hasPassed() && tree.isAlive()) {
-                Nodes.pause(POLL_INTERVAL);
-            }
-        } finally {
-            tree.kill(GRACE);
-        }
-        return tree.exitCode();
     }
 
     /** A release that is not confirmed does not change the result, because the lock expires by itself. */

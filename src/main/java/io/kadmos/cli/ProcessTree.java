@@ -8,11 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
-import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Nodes;
 
@@ -25,47 +24,47 @@ final class ProcessTree {
 
     /** Finding descendants reads the state of every process on the machine. */
     private static final Duration TRACK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration KILL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
-    private final Process command;
     private final String marker;
-    private final Instant startedAt;
+    private final Instant startedAt = ProcessHandle.current().info().startInstant().orElse(Instant.MIN);
     /** Parents come first, so that a shell is stopped before it can go on to its next command. */
     private final Set<ProcessHandle> members = new LinkedHashSet<>();
     private Deadline nextTrack = Deadline.after(Duration.ZERO);
 
-    private ProcessTree(Process command, String marker) {
-        this.command = command;
+    /** The marker is unique, so that a nested {@code kadmos lock} does not replace it. */
+    ProcessTree() {
+        this("_KADMOS_LOCK_" + UUID.randomUUID().toString().replace("-", ""));
+    }
+
+    ProcessTree(String marker) {
         this.marker = marker;
-        this.startedAt = ProcessHandle.current().info().startInstant().orElse(Instant.MIN);
-        members.add(command.toHandle());
     }
 
-    /** Starts a program with the standard streams and the environment of this process, and further variables. */
-    static ProcessTree start(List<String> program, Map<String, String> variables) throws IOException {
-        // The name is unique, so that a nested kadmos lock does not replace it.
-        String marker = "_KADMOS_LOCK_" + UUID.randomUUID().toString().replace("-", "");
-        ProcessBuilder builder = new ProcessBuilder(program).inheritIO();
-        builder.environment().putAll(variables);
-        builder.environment().put(marker, "1");
-        return new ProcessTree(builder.start(), marker + "=");
+    /** The name of the variable that the command must get. */
+    String marker() {
+        return marker;
     }
 
-    /** Returns whether the command itself has ended within the time. */
-    boolean awaitCommand(Duration time) {
-        try {
-            return command.waitFor(time);
-        } catch (InterruptedException _) {
-            throw ClientFailure.interrupted();
-        }
+    void add(ProcessHandle command) {
+        members.add(command);
     }
 
     /** Remembers the current descendants, unless it has just done so. */
     void track() {
-        if (nextTrack.hasPassed()) {
+        if (nextTrack.hasPassed() && !members.isEmpty()) {
             members.removeIf(process -> !process.isAlive());
-            command.descendants().forEach(members::add);
+            members.stream().findFirst().ifPresent(oldest -> oldest.descendants().forEach(members::add));
             nextTrack = Deadline.after(TRACK_INTERVAL);
+        }
+    }
+
+    /** Waits until no process is left, but only while the condition holds. */
+    void awaitEnd(BooleanSupplier mayWait) {
+        while (mayWait.getAsBoolean() && isAlive()) {
+            Nodes.pause(POLL_INTERVAL);
         }
     }
 
@@ -77,8 +76,8 @@ final class ProcessTree {
     }
 
     /** Sends SIGKILL until no process is left, since one may just be starting another. */
-    void kill(Duration limit) {
-        Deadline deadline = Deadline.after(limit);
+    void kill() {
+        Deadline deadline = Deadline.after(KILL_LIMIT);
         while (isAlive()) {
             members.forEach(ProcessHandle::destroyForcibly);
             if (deadline.hasPassed()) {
@@ -89,7 +88,7 @@ final class ProcessTree {
     }
 
     /** Finds all processes of the tree, and returns whether any is running. */
-    boolean isAlive() {
+    private boolean isAlive() {
         members.removeIf(process -> !isRunning(process));
         List<ProcessHandle> recent = ProcessHandle.allProcesses()
                 .filter(process -> !process.info().startInstant().orElse(Instant.MAX).isBefore(startedAt))
@@ -102,13 +101,8 @@ final class ProcessTree {
         return !members.isEmpty();
     }
 
-    /** The exit code of the command, which has ended; 128 plus the number of the signal if one has ended it. */
-    int exitCode() {
-        return command.onExit().join().exitValue();
-    }
-
     private boolean hasMarker(ProcessHandle process) {
-        return procFile(process, "environ").contains(marker);
+        return procFile(process, "environ").contains(marker + "=");
     }
 
     /** Java counts a zombie as alive, and the first process of a container may never collect it. */

@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
 
-/** {@code kadmos lock} in its own process, with real signals. */
+/** {@code kadmos lock} from the archive's launcher, in a process group of its own and with real signals. */
 @Tag("long")
 final class LockCommandIT {
 
@@ -37,6 +38,8 @@ final class LockCommandIT {
     private static final int PROCESSES = 4;
 
     private static RunningGateway gateway;
+    @TempDir
+    private static Path home;
 
     @TempDir
     private Path directory;
@@ -44,7 +47,10 @@ final class LockCommandIT {
     private final List<Command> commands = new ArrayList<>();
 
     @BeforeAll
-    static void start() {
+    static void start() throws IOException {
+        Files.copy(Path.of("src/dist/bin/kadmos"), Files.createDirectory(home.resolve("bin")).resolve("kadmos"));
+        Files.createSymbolicLink(Files.createDirectory(home.resolve("lib")).resolve("kadmos.jar"),
+                ProcessNode.jar().toAbsolutePath());
         gateway = RunningGateway.start(ProcessCluster.LONG_DEADLINE);
     }
 
@@ -108,11 +114,11 @@ final class LockCommandIT {
     @CsvSource({"INT, 130", "TERM, 143"})
     void aSignalStopsTheTreeAndThenReleasesTheLock(String signal, int exitCode) throws Exception {
         Path proceed = directory.resolve("proceed");
-        Command command = lock(signal, "--ttl", "1h", "--", "sh", "-c",
+        Command command = lock(signal, "--ttl", "1h", "--grace", "5m", "--", "sh", "-c",
                 "trap 'echo stopping >&2; until [ -e " + proceed + " ]; do sleep 0.1; done; exit' TERM\n" + TREE
                         + "while :; do sleep 1; done");
         List<String> pids = awaitTree(command);
-        assertThat(Tool.named("sh").run("-c", "kill -" + signal + " " + command.process().pid()).status()).isZero();
+        kill(signal, command.process().pid());
         await().atMost(TIMEOUT).until(() -> command.err().contains("stopping"));
         assertThat(isLocked(signal)).isTrue();
 
@@ -124,20 +130,106 @@ final class LockCommandIT {
 
     @Test
     void stopsWhatTheCommandLeavesBehind() throws Exception {
-        Command command = lock("left", "--", "sh", "-c", "(setsid sleep 600 & echo $!)");
+        Command command = lock("left", "--grace", "1s", "--", "sh", "-c", "(setsid sleep 600 & echo $!)");
         assertThat(isRunning(command.succeeded().strip())).isFalse();
         assertThat(command.err()).contains("left behind");
     }
 
-    /** A shell's background job inherits an ignored SIGINT, so the default is restored. */
+    @Test
+    void waitsForTheProcessesThatOutliveTheCommand() throws Exception {
+        Command command = lock("outlived", "--", "bash", "-c", "seq 3 | tee >(sleep 2; cat > copy) > /dev/null");
+        assertThat(command.succeeded() + command.err()).isEmpty();
+        assertThat(directory.resolve("copy")).hasContent("1\n2\n3");
+    }
+
+    /** Ctrl-C signals the whole process group, and so do systemd and {@code timeout}. */
+    @ParameterizedTest
+    @CsvSource({"INT, 130", "TERM, 143", "HUP, 129"})
+    void addsNoSignalToOneThatTheCommandHasReceived(String signal, int exitCode) throws Exception {
+        Command command = lock("group-" + signal, "--", "bash", "-c", """
+                for name in INT TERM HUP; do trap "echo $name; cleanup=20" $name; done
+                echo started
+                until [ "$cleanup" = 0 ]; do sleep 0.1; cleanup=${cleanup:+$((cleanup - 1))}; done
+                echo cleaned up""");
+        await().atMost(TIMEOUT).until(() -> command.out().contains("started"));
+        kill(signal, -command.process().pid());
+        assertThat(command.exitCode()).isEqualTo(exitCode);
+        assertThat(command.out().lines()).containsExactly("started", signal, "cleaned up");
+    }
+
+    /** The first two end the JVM without its shutdown hooks, and the last one pauses it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"USR1", "KILL", "STOP"})
+    void noSignalLeavesTheCommandRunningWithoutTheLock(String signal) throws Exception {
+        String key = "abrupt-" + signal;
+        Command command = lock(key, "--ttl", "12s", "--", "sh", "-c", "trap '' TERM\n" + TREE + "wait");
+        List<String> pids = awaitTree(command);
+        try {
+            kill(signal, command.process().pid());
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> !isLocked(key));
+            assertThat(pids).noneMatch(LockCommandIT::isRunning);
+        } finally {
+            command.process().destroyForcibly();
+            pids.forEach(pid -> ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly));
+        }
+    }
+
+    @Test
+    void givesTheCommandTheSameEnvironmentLimitsAndSignalsAsFlock() throws Exception {
+        List<String> variables = List.of("home=a", "jar=b", "java=c", "options=d", "cache=e", "app.mode=f=g\nh",
+                "INPUT_DRY-RUN=", "BASH_FUNC_greet%%=() { :; }");
+        for (List<String> program : List.of(List.of("env", "-0"), List.of("grep", "^Sig[BI]", "/proc/self/status"),
+                List.of("cat", "/proc/self/limits"))) {
+            List<String> prefix = concat(List.of("prlimit", "--nofile=1000:", "env"), variables);
+            String expected = run(concat(prefix, List.of("flock", "file"), program)).succeeded();
+            String actual = run(concat(prefix, launcher(), List.of("same", "--"), program)).succeeded();
+            assertThat(actual.split("\0")).filteredOn(entry -> !entry.matches("(?s)(_?KADMOS_(LEASE|FENCE|LOCK)|PWD).*"))
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.of(expected.split("\0")).filter(entry -> !entry.startsWith("PWD=")).toList());
+        }
+    }
+
+    @Test
+    void writesNoThreadDumpIntoTheOutputOfTheCommand() throws Exception {
+        Command command = lock("quit", "--", "sh", "-c", "echo started; until [ -e proceed ]; do sleep 0.1; done");
+        await().atMost(TIMEOUT).until(() -> command.out().contains("started"));
+        kill("QUIT", command.process().pid());
+        await().atMost(TIMEOUT).until(() -> (command.out() + command.err()).contains("thread dump"));
+        Files.createFile(directory.resolve("proceed"));
+        assertThat(command.succeeded()).isEqualTo("started\n");
+    }
+
     private Command lock(String... arguments) throws IOException {
+        return run(concat(launcher(), List.of(arguments)));
+    }
+
+    private List<String> launcher() {
+        return List.of("sh", home.resolve("bin/kadmos").toString(), "lock", "--url", proxy.url());
+    }
+
+    /** A shell's background job inherits ignored signals, so their defaults are restored. */
+    private Command run(List<String> line) throws IOException {
         Path out = Files.createTempFile(directory, "lock", ".out");
         Path err = Files.createTempFile(directory, "lock", ".err");
-        commands.add(new Command(new ProcessBuilder(Stream.concat(Stream.of("env", "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-jar",
-                ProcessNode.jar().toString(), "lock", "--url", proxy.url()), Stream.of(arguments)).toList())
-                .redirectOutput(out.toFile()).redirectError(err.toFile()).start(), out, err));
+        ProcessBuilder builder = new ProcessBuilder(concat(List.of("setsid", "env", "--default-signal"), line))
+                .directory(directory.toFile()).redirectOutput(out.toFile()).redirectError(err.toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        commands.add(new Command(builder.start(), out, err));
         return commands.getLast();
+    }
+
+    @SafeVarargs
+    private static List<String> concat(List<String>... parts) {
+        List<String> all = new ArrayList<>();
+        for (List<String> part : parts) {
+            all.addAll(part);
+        }
+        return all;
+    }
+
+    /** A negative ID names a process group. */
+    private static void kill(String signal, long id) throws Exception {
+        assertThat(Tool.named("bash").run("-c", "kill -s " + signal + " -- " + id).status()).isZero();
     }
 
     private static List<String> awaitTree(Command command) throws IOException {
