@@ -23,41 +23,22 @@ public final class OverloadScenarios {
 
     private OverloadScenarios() {}
 
-    /** The sizes that are disturbed, with their capacity in requests per node and second. */
-    enum Size {
-        FIVE(5, 8, 330), TWENTY(20, 8, 270), SIXTY(60, 10, 120);
-
-        private final int nodes;
-        private final int slotBits;
-        private final int capacity;
-
-        Size(int nodes, int slotBits, int capacityPerNode) {
-            this.nodes = nodes;
-            this.slotBits = slotBits;
-            this.capacity = nodes * capacityPerNode;
-        }
-
-        private LoadedCluster boot(long seed) {
-            return LoadedCluster.settled(seed, nodes, slotBits);
-        }
-    }
-
     /** The load of 20 nodes starts at its full rate, when no node has measured a long round trip yet. */
     public static Ending suddenStart(long seed) {
-        return recovery(seed, Size.TWENTY, Disturbance.SUDDEN_START);
+        return recovery(seed, Capacity.OF_20, Disturbance.SUDDEN_START);
     }
 
     /** Twenty nodes are four times slower for a while. */
     public static Ending slowNodes(long seed) {
-        return recovery(seed, Size.TWENTY, Disturbance.SUDDEN_START, Disturbance.SLOW_NODES);
+        return recovery(seed, Capacity.OF_20, Disturbance.SUDDEN_START, Disturbance.SLOW_NODES);
     }
 
     /** Five nodes admit more reads than they can serve by the deadline, and must keep most of their throughput. */
     public static Ending longQueues(long seed) {
         return ending(() -> {
-            LoadedCluster nodes = Size.FIVE.boot(seed);
+            LoadedCluster nodes = Capacity.OF_5.boot(seed);
             nodes.load().limitRequestsPerNode(DEFAULT_MAX_IN_FLIGHT);
-            double share = disturb(nodes, Size.FIVE, Disturbance.THREEFOLD_LOAD);
+            double share = disturb(nodes, Capacity.OF_5, Disturbance.THREEFOLD_LOAD);
             nodes.require(share >= SHARE_IN_OVERLOAD, "the nodes serve only " + share + " of their capacity");
             nodes.finish();
         });
@@ -82,7 +63,7 @@ public final class OverloadScenarios {
     }
 
     /** Applies the disturbances one after another. The cluster must recover from each. */
-    static Ending recovery(long seed, Size size, Disturbance... disturbances) {
+    static Ending recovery(long seed, Capacity size, Disturbance... disturbances) {
         return ending(() -> {
             LoadedCluster nodes = size.boot(seed);
             for (Disturbance disturbance : disturbances) {
@@ -93,14 +74,14 @@ public final class OverloadScenarios {
     }
 
     /** Returns the share of the capacity that was served during the disturbance. */
-    private static double disturb(LoadedCluster nodes, Size size, Disturbance disturbance) {
+    private static double disturb(LoadedCluster nodes, Capacity size, Disturbance disturbance) {
         long began = nodes.now();
-        disturbance.apply(nodes, USUAL_SHARE * size.capacity);
+        disturbance.apply(nodes, USUAL_SHARE * size.total());
         long ended = nodes.now();
         OptionalInt seconds = nodes.secondsToRecover(RECOVERY_SECONDS);
         nodes.require(seconds.isPresent(), "%d nodes do not recover within %d s after %s".formatted(size.nodes,
                 RECOVERY_SECONDS, disturbance));
-        double share = (double) nodes.load().sentBetween(began, ended).succeeded() / (ended - began) / size.capacity;
+        double share = (double) nodes.load().sentBetween(began, ended).succeeded() / (ended - began) / size.total();
         System.out.printf("%d nodes, %s: %.0f%% of the capacity served, recovered after %d s%n", size.nodes,
                 disturbance, 100 * share, seconds.orElseThrow());
         return share;

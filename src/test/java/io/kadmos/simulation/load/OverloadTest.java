@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.simulation.load.OverloadScenarios.Size;
 import io.kadmos.simulation.script.Ending;
 
 /** Tests that overload ends: after each {@link Disturbance}, 99% of the requests succeed again within 15 s. */
@@ -14,17 +13,17 @@ class OverloadTest {
 
     @Test
     void fiveNodesRecoverFromEveryDisturbance() {
-        assertThat(OverloadScenarios.recovery(1, Size.FIVE, Disturbance.values())).isEqualTo(Ending.HELD);
+        assertThat(OverloadScenarios.recovery(1, Capacity.OF_5, Disturbance.values())).isEqualTo(Ending.HELD);
     }
 
     @Test
     void twentyNodesRecoverFromEveryDisturbance() {
-        assertThat(OverloadScenarios.recovery(1, Size.TWENTY, Disturbance.values())).isEqualTo(Ending.HELD);
+        assertThat(OverloadScenarios.recovery(1, Capacity.OF_20, Disturbance.values())).isEqualTo(Ending.HELD);
     }
 
     @Test
     @Tag("search")
     void sixtyNodesRecoverFromEveryDisturbance() {
-        assertThat(OverloadScenarios.recovery(1, Size.SIXTY, Disturbance.values())).isEqualTo(Ending.HELD);
+        assertThat(OverloadScenarios.recovery(1, Capacity.OF_60, Disturbance.values())).isEqualTo(Ending.HELD);
     }
 }
