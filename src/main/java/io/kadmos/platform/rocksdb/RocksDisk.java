@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -71,7 +72,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final BatchReader batchReader;
     private final ExecutorService scanner = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().name("disk-scanner").factory());
-    /** Keeps a late timer from taking a snapshot of a closed database. */
+    /** Keeps a late timer from reading a closed database, which would crash the JVM. */
     private final Object scanLock = new Object();
     private final RocksSnapshots snapshots;
     private final DiskMaintenance maintenance;
@@ -179,8 +180,22 @@ public final class RocksDisk implements Disk, AutoCloseable {
             callback.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
             return;
         }
+        Optional<Reading> inMemory;
+        synchronized (scanLock) {
+            if (scanner.isShutdown()) {
+                return;
+            }
+            inMemory = store.readFromMemory(key);
+            if (inMemory.isEmpty()) {
+                readFromFiles(key, callback);
+            }
+        }
+        inMemory.ifPresent(callback);
+    }
+
+    private void readFromFiles(byte[] key, Consumer<Reading> callback) {
         ExecutorService readers = BodyTable.contains(key) ? bodyReaders : rowReaders;
-        store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
+        readers.execute(() -> {
             Reading reading = files.read(key);
             int bytes = reading instanceof Reading.Found(var value) ? Math.min(value.length, MAX_HANDED_OVER_BYTES) : 0;
             handedOver.acquireUninterruptibly(bytes);
@@ -188,7 +203,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
                 handedOver.release(bytes);
                 callback.accept(reading);
             });
-        }));
+        });
     }
 
     @Override
