@@ -186,7 +186,8 @@ final class PrometheusIT {
     }
 
     private static String expression(JsonNode target) {
-        return target.get("expr").asString().replace("$__rate_interval", "10s").replace("$job", "kadmos");
+        return target.get("expr").asString().replace("$__rate_interval", "10s").replace("$job", "kadmos")
+                .replace("$namespace", ".*").replace("$__range", "1h");
     }
 
     private static void rulesAreSilent(Prometheus prometheus) throws IOException, InterruptedException {
