@@ -36,7 +36,9 @@ spec:
   persistentVolumeClaimRetentionPolicy:
     {{- toYaml .Values.persistentVolumeClaimRetentionPolicy | nindent 4 }}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
         {{- with .Values.persistence.annotations }}
         annotations:
