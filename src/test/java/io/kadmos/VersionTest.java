@@ -22,6 +22,7 @@ final class VersionTest {
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^version: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^appVersion: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);
+        assertThat(find("charts/kadmos/README.md", "docker tag \\S+ \\S+:(\\S+)")).isEqualTo(version);
         assertThat(find("Dockerfile", "(?m)^ARG VERSION=(.+)")).isEqualTo(version);
         assertThat(find("Dockerfile", "image\\.version=\"(.+)\"")).isEqualTo("$VERSION");
     }
