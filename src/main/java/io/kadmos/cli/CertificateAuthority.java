@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A private certificate authority in one file, which issues the TLS certificates of nodes with Java's keytool. */
 record CertificateAuthority(Path file) {
@@ -40,9 +42,10 @@ record CertificateAuthority(Path file) {
         }
     }
 
-    /** A new certificate for a host and for loopback, followed by its private key, as PEM. */
-    String issue(String host) throws IOException {
-        String names = (host.matches("[0-9.]+") ? "ip:" : "dns:") + host + ",dns:localhost,ip:127.0.0.1";
+    /** A new certificate for the hosts and for loopback, followed by its private key, as PEM. */
+    String issue(List<String> hosts) throws IOException {
+        String names = Stream.concat(hosts.stream(), Stream.of("localhost", "127.0.0.1")).distinct()
+                .map(host -> (host.matches("[0-9.]+") ? "ip:" : "dns:") + host).collect(Collectors.joining(","));
         try (TemporaryFile copy = new TemporaryFile(Files.createTempFile(file.getParent(), "issuing", ".p12"))) {
             Files.write(copy.path(), Files.readAllBytes(file));
             generate(copy.path(), NODE, "CN=Kadmos node", NODE_VALIDITY, List.of("-signer", OWN, "-ext", "san=" + names,

@@ -3,22 +3,33 @@ package io.kadmos.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
-/** The directory that {@code kadmos init} writes. All its files are private, and none is ever overwritten. */
-record ClusterFiles(Path directory) {
+/**
+ * The directory that {@code kadmos init} writes. All its files are private, and none is ever overwritten.
+ *
+ * @param zones the zone of each host that has one
+ */
+record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones) {
 
     static final String CLIENT_SETTINGS = "admin.env";
     private static final String AUTHORITY = "ca.p12";
     private static final String SECRET = "cluster.secret";
     private static final String SEEDS = "cluster.seeds";
+    private static final String SETTINGS = "application.yml";
+    private static final Pattern ZONE = Pattern.compile("(?m)^ +zone: *\"?([\\w.-]+)");
     private static final int SECRET_BYTES = 32;
 
     /** Writes a new cluster. The directory appears only when it is complete. */
@@ -36,9 +47,12 @@ record ClusterFiles(Path directory) {
                     export KADMOS_TOKEN=%s
                     """.formatted(each(hosts, "https://%s:8080"),
                     directory.resolve("ca.crt").toString().replace("'", "'\\''"), token));
+            for (Map.Entry<String, String> file : layout.files().entrySet()) {
+                write(draft.resolve(file.getKey()), file.getValue() + "\n");
+            }
             for (String host : hosts) {
                 writeDirectory(draft.resolve(host), node -> {
-                    new ClusterFiles(draft).writeNode(node, host, hosts);
+                    new ClusterFiles(draft, layout, zones).writeNode(node, host, zones.get(host), hosts);
                     write(node.resolve("tokens.yaml"), tokens(token));
                 });
             }
@@ -47,18 +61,36 @@ record ClusterFiles(Path directory) {
 
     /** Writes a node that joins later. It gets no tokens file, because the first one may have revoked tokens by now. */
     void add(String host) throws IOException {
-        writeDirectory(directory.resolve(host), node -> writeNode(node, host, List.of()));
+        writeDirectory(directory.resolve(host), node -> writeNode(node, host, zones.get(host), List.of()));
+    }
+
+    /**
+     * Writes a node anew, like {@link #add} but in its former zone. Returns the new path of its former directory, which
+     * no procedure may install again.
+     */
+    Path replace(String host) throws IOException {
+        Path current = directory.resolve(host);
+        String formerZone = Files.exists(current.resolve(SETTINGS))
+                ? ZONE.matcher(read(current.resolve(SETTINGS))).results().map(match -> match.group(1)).findFirst()
+                        .orElse(null)
+                : null;
+        Path former = directory.resolve(host + ".replaced-" + Instant.now().toEpochMilli());
+        writeDirectory(current, node -> {
+            writeNode(node, host, zones.containsKey(host) ? zones.get(host) : formerZone, List.of());
+            Files.move(current, former);
+        });
+        return former;
     }
 
     /** Issues a new certificate for a node, and returns its file. */
     Path renew(String host, LocalDate today) throws IOException {
         Path file = directory.resolve(host).resolve("tls-" + today + ".pem");
-        write(file, authority().issue(host));
+        write(file, authority().issue(layout.namesOf(host)));
         return file;
     }
 
     /** Whether the directory has the files from which nodes are made. */
-    boolean isOfCluster() {
+    static boolean isOfCluster(Path directory) {
         return Stream.of(AUTHORITY, SECRET, SEEDS).map(directory::resolve).allMatch(Files::isRegularFile);
     }
 
@@ -66,14 +98,15 @@ record ClusterFiles(Path directory) {
         return new CertificateAuthority(directory.resolve(AUTHORITY));
     }
 
-    private void writeNode(Path node, String host, List<String> initialMembers) throws IOException {
-        write(node.resolve("tls.pem"), authority().issue(host));
-        write(node.resolve("application.yml"), """
-                # The settings of %1$s, for /etc/kadmos. "kadmos serve --help" describes every setting.
+    private void writeNode(Path node, String host, @Nullable String zone, List<String> initialMembers)
+            throws IOException {
+        write(node.resolve("tls.pem"), authority().issue(layout.namesOf(host)));
+        write(node.resolve(SETTINGS), """
+                # The settings of %1$s, for %5$s. "kadmos serve --help" describes every setting.
                 kadmos:
                   node:
                     name: "%1$s"
-                    data-dir: /var/lib/kadmos
+                    data-dir: %6$s%7$s
                   cluster:
                     secret: "%2$s"
                     initial-members: "%3$s"
@@ -82,16 +115,18 @@ record ClusterFiles(Path directory) {
                   http:
                     auth:
                       mode: token
-                      tokens-file: /etc/kadmos/tokens.yaml
+                      tokens-file: %5$s/tokens.yaml
 
                 server.ssl.bundle: web
                 spring.ssl.bundle:
                   pem.web:
                     reload-on-update: true
                     keystore:
-                      certificate: file:/etc/kadmos/tls.pem
-                      private-key: file:/etc/kadmos/tls.pem
-                """.formatted(host, read(SECRET), String.join(",", initialMembers), read(SEEDS)));
+                      certificate: file:%5$s/tls.pem
+                      private-key: file:%5$s/tls.pem
+                """.formatted(host, read(directory.resolve(SECRET)), String.join(",", initialMembers),
+                read(directory.resolve(SEEDS)), layout.configDirectory(), layout.dataDirectory(),
+                zone == null ? "" : "\n    zone: \"" + zone + "\""));
     }
 
     private static String tokens(String token) {
@@ -106,8 +141,8 @@ record ClusterFiles(Path directory) {
                 """.formatted(HexFormat.of().formatHex(TokenCommand.digest("SHA-256", token)));
     }
 
-    private String read(String name) throws IOException {
-        return Files.readString(directory.resolve(name)).replace("\uFEFF", "").strip();
+    static String read(Path file) throws IOException {
+        return Files.readString(file).replace("\uFEFF", "").strip();
     }
 
     private static String each(List<String> hosts, String format) {
@@ -139,6 +174,11 @@ record ClusterFiles(Path directory) {
     private static void write(Path file, String text) throws IOException {
         restrict(Files.createFile(file));
         Files.writeString(file, text);
+    }
+
+    static void append(Path file, String text) throws IOException {
+        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        restrict(file);
     }
 
     private static void restrict(Path file) throws IOException {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what {@code kadmos init} refuses. {@code InstallationIT} runs nodes with its files. */
+/** Tests what {@code kadmos init} refuses. {@code ProceduresIT} runs nodes with its files. */
 final class InitCommandTest {
 
     @TempDir
@@ -41,6 +41,30 @@ final class InitCommandTest {
 
         assertThat(cluster.resolve("192.0.2.100/tls.pem")).hasContent(certificate);
         assertThat(cluster.resolve("other")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a --extra-name lb:443", "a b c --zone x,y", "a --zone x\"", "a --data-dir relative",
+            "a --config-dir /${HOME}", "a --add --replace", "a --renew --zone x"})
+    void rejectsAnInvalidOptionAndWritesNothing(String arguments) {
+        assertThat(run(directory.resolve("cluster"), arguments)).isEqualTo(Failure.USAGE);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void replacesANodeWithItsZoneAndPathsButWithoutItsTokens() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a --zone west --config-dir /home/me/etc --data-dir /home/me/data")).isZero();
+        String certificate = Files.readString(cluster.resolve("a/tls.pem"));
+
+        assertThat(run(cluster, "--replace a")).as("%s", errors).isZero();
+
+        assertThat(cluster.resolve("a/tokens.yaml")).doesNotExist();
+        assertThat(cluster.resolve("a/tls.pem")).content().isNotEqualTo(certificate);
+        assertThat(cluster.resolve("a/application.yml")).content()
+                .contains("zone: \"west\"", "/home/me/etc/tokens.yaml", "data-dir: /home/me/data\n",
+                        "initial-members: \"\"")
+                .doesNotContain("/etc/kadmos");
     }
 
     private int run(Path cluster, String arguments) {
