@@ -309,6 +309,24 @@ groups:
           summary: '{{ $labels.instance }} has an invalid tokens file.'
           description: The node keeps the previous version, so it ignores revocations, and it cannot restart. Its log names the line.
           runbook_url: docs/troubleshooting.md#kadmostokensfileinvalid
+      - alert: KadmosTokensFilesDiffer
+        expr: max by (job, namespace) (kadmos_auth_file_hash) != min by (job, namespace) (kadmos_auth_file_hash)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes have different tokens files.
+          description: A revoked token may still work on some nodes. Give all nodes the current file.
+          runbook_url: docs/troubleshooting.md#kadmostokensfilesdiffer
+      - alert: KadmosCertificateExpiresSoon
+        expr: min by (job, namespace, instance) (ssl_chain_expiry_seconds{source!="truststore"}) < 14 * 86400 and on (job, namespace, instance) kadmos_node_info
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has a TLS certificate that expires within 14 days.'
+          description: Clients reject an expired certificate, while probes and scrapes keep working. Renew it.
+          runbook_url: docs/troubleshooting.md#kadmoscertificateexpiressoon
       - alert: KadmosTokenExpiresSoon
         expr: kadmos_auth_next_token_expiry_timestamp_seconds - time() < 7 * 86400
         for: 5m

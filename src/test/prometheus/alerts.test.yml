@@ -521,3 +521,38 @@ tests:
         exp_samples:
           - labels: '{instance="a"}'
             value: 1
+
+  - name: different tokens files alert after a rollout, and only the certificates of nodes alert
+    interval: 1m
+    input_series:
+      - series: kadmos_auth_file_hash{job="kadmos", namespace="forgotten", instance="a"}
+        values: 1x30
+      - series: kadmos_auth_file_hash{job="kadmos", namespace="forgotten", instance="b"}
+        values: 2x30
+      - series: kadmos_auth_file_hash{job="kadmos", namespace="rolling", instance="a"}
+        values: 3x5 4x24
+      - series: kadmos_auth_file_hash{job="kadmos", namespace="rolling", instance="b"}
+        values: 3x18 4x11
+      - series: kadmos_node_info{job="kadmos", instance="a"}
+        values: 1x30
+      - series: kadmos_node_info{job="kadmos", instance="b"}
+        values: 1x30
+      - series: ssl_chain_expiry_seconds{job="kadmos", instance="a", source="keystore"}
+        values: 1000000x30
+      - series: ssl_chain_expiry_seconds{job="kadmos", instance="b", source="keystore"}
+        values: 2000000x30
+      - series: ssl_chain_expiry_seconds{job="kadmos", instance="b", source="truststore"}
+        values: 0x30
+      - series: ssl_chain_expiry_seconds{job="shop", instance="c", source="keystore"}
+        values: 0x30
+    promql_expr_test:
+      - expr: count by (namespace) (max_over_time(ALERTS{alertname="KadmosTokensFilesDiffer", alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples:
+          - labels: '{namespace="forgotten"}'
+            value: 1
+      - expr: count by (instance) (ALERTS{alertname="KadmosCertificateExpiresSoon", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1

@@ -25,12 +25,14 @@ public final class AccessTokens {
     private final List<Identity> identities;
     private final AccessToken anonymous;
     private final List<String> warnings;
+    private final int hash;
 
     /** A static token, and the hash of its text. */
     record Hashed(Bytes sha256, AccessToken token) {}
 
     AccessTokens(List<Hashed> tokens, List<Issuer> issuers, List<Identity> identities, List<AccessRule> anonymous,
-            List<String> warnings) {
+            List<String> warnings, int hash) {
+        this.hash = hash;
         this.warnings = List.copyOf(warnings);
         this.tokens = List.copyOf(tokens);
         this.issuers = List.copyOf(issuers);
@@ -64,6 +66,11 @@ public final class AccessTokens {
     /** What is valid but probably a mistake, each with its line. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** Equal for files that differ only in their comments, layout and order. */
+    public int hash() {
+        return hash;
     }
 
     /** The number of tokens. */

@@ -56,7 +56,7 @@ final class TokensFormat {
         List<Identity> identities = format.identities(root, issuers);
         List<AccessRule> anonymous = YamlEntries.find(root, "anonymous").filter(node -> !YamlEntries.isEmpty(node))
                 .map(this::anonymous).orElse(List.of());
-        return new AccessTokens(tokens, issuers, identities, anonymous, yaml.warnings());
+        return new AccessTokens(tokens, issuers, identities, anonymous, yaml.warnings(), YamlHash.of(root));
     }
 
     private List<AccessRule> anonymous(Node node) {

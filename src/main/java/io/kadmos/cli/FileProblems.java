@@ -2,7 +2,12 @@ package io.kadmos.cli;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
@@ -18,24 +23,54 @@ import io.kadmos.format.Json;
 record FileProblems(List<String> problems, List<String> warnings) {
 
     private static final String TOKENS = "kadmos.http.auth.tokens-file";
+    private static final String CERTIFICATE = "server.ssl.bundle";
 
-    static FileProblems of(Nodes nodes) {
+    static FileProblems of(Nodes nodes, ClusterState state) {
         FileProblems found = new FileProblems(new ArrayList<>(), new ArrayList<>());
-        nodes.sendOnceToEach(new Request("GET", "/cluster/files"), found::add,
+        SortedMap<String, Json> filesByNode = new TreeMap<>();
+        nodes.sendOnceToEach(new Request("GET", "/cluster/files"), response -> found.add(response, filesByNode),
                 (url, reason) -> found.warnings.add("cannot check the files of " + url + ": " + reason));
+        found.compare(filesByNode, "tokensHash", "tokens files, so a revoked token may still work. Give all nodes the"
+                + " current file");
+        found.compare(filesByNode, "keyringHash", "keyrings. Finish this step of the rotation on all nodes");
+        found.nameUnchecked(filesByNode, state);
         return new FileProblems(found.problems, found.warnings.stream().distinct().toList());
     }
 
-    /** Versions before 0.5.0 respond with 404. */
-    private FileProblems add(Response response) throws IOException {
+    /** Versions before 0.5.0 respond with 404, and 0.5.0 sends neither its name nor hashes. */
+    private FileProblems add(Response response, Map<String, Json> filesByNode) throws IOException {
         if (response.status() != 404) {
-            response.jsonWith("files").list("files", Json.class).forEach(file -> add(response.url(), file));
+            Json body = response.jsonWith("files");
+            body.list("files", Json.class).forEach(file -> add(response.url(), file));
+            if (body.has("node")) {
+                filesByNode.put(body.text("node"), body);
+            }
         }
         return this;
     }
 
+    private void compare(Map<String, Json> filesByNode, String field, String finding) {
+        Map<String, List<String>> nodesByHash = new LinkedHashMap<>();
+        filesByNode.forEach((node, files) -> nodesByHash
+                .computeIfAbsent(files.has(field) ? files.text(field) : "", _ -> new ArrayList<>()).add(node));
+        if (nodesByHash.size() > 1) {
+            warnings.add("the nodes have different " + finding + ": " + nodesByHash.values().stream()
+                    .map(names -> String.join(", ", names)).collect(Collectors.joining(" / ")));
+        }
+    }
+
+    private void nameUnchecked(Map<String, Json> filesByNode, ClusterState state) {
+        List<String> unchecked = state.nodes().stream()
+                .filter(node -> List.of("active", "draining").contains(node.text("state")))
+                .map(node -> node.text("name")).filter(name -> !filesByNode.containsKey(name)).sorted().toList();
+        if (!unchecked.isEmpty() && filesByNode.values().stream().anyMatch(files -> files.has("tokensHash"))) {
+            warnings.add("the tokens files of " + String.join(", ", unchecked) + " were not compared. That needs the"
+                    + " URL of each node in KADMOS_URL or --url, and version 0.6.0 or later.");
+        }
+    }
+
     private void add(String url, Json file) {
-        String name = file.text("setting") + "=" + file.text("value");
+        String name = file.text("setting").equals(CERTIFICATE) ? url : file.text("setting") + "=" + file.text("value");
         if (file.has("error") && file.text("setting").equals(TOKENS)) {
             problems.add(Terminal.escape("the tokens file of " + url + " is not in force, so that node ignores"
                     + " revocations. Correct " + file.text("value") + ": " + file.text("error")));

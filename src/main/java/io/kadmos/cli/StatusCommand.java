@@ -31,7 +31,7 @@ final class StatusCommand implements Action {
         List<String> problems = new ArrayList<>(diagnosis.problems());
         List<String> warnings = new ArrayList<>(diagnosis.warnings());
         warnings.addAll(nodes.send(new Request("GET", "/cluster/usage"), StatusCommand::policyWarnings));
-        FileProblems files = FileProblems.of(nodes);
+        FileProblems files = FileProblems.of(nodes, state);
         problems.addAll(files.problems());
         warnings.addAll(files.warnings());
         boolean allowsFullDisks = terminal.variable("KADMOS_ALLOW_FULL_DISKS").filter("true"::equals).isPresent();

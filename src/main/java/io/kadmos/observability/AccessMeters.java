@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
@@ -17,7 +18,7 @@ public record AccessMeters(MeterRegistry registry) {
 
     /** Registers the series of a node with a tokens file. */
     public void tokens(Supplier<Optional<Instant>> nextExpiry, Supplier<Number> failingIssuers,
-            BooleanSupplier isFileInvalid) {
+            BooleanSupplier isFileInvalid, IntSupplier fileHash) {
         Gauge.builder("kadmos.auth.next.token.expiry.timestamp.seconds",
                 () -> nextExpiry.get().map(time -> (double) time.getEpochSecond()).orElse(Double.POSITIVE_INFINITY))
                 .description("When the next static token expires, or infinity if none will").register(registry);
@@ -25,6 +26,9 @@ public record AccessMeters(MeterRegistry registry) {
                 .description("Issuers whose signing keys this node failed to fetch last time").register(registry);
         Gauge.builder("kadmos.auth.file.invalid", () -> isFileInvalid.getAsBoolean() ? 1 : 0)
                 .description("1 while the tokens file is invalid and an earlier version is in force")
+                .register(registry);
+        Gauge.builder("kadmos.auth.file.hash", () -> Integer.toUnsignedLong(fileHash.getAsInt()))
+                .description("A hash of the tokens file in force, which should be the same on all nodes")
                 .register(registry);
     }
 

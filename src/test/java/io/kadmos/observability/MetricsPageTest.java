@@ -78,7 +78,7 @@ final class MetricsPageTest {
                         _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()), _ -> new LongAdder());
         new NodeLabels("", null, "").bindTo(registry);
         AccessMeters access = new AccessMeters(registry);
-        access.tokens(Optional::empty, () -> 0, () -> false);
+        access.tokens(Optional::empty, () -> 0, () -> false, () -> 0);
         access.audit(new AuditLog(AuditLog.Level.OFF, "node", _ -> {}));
         CallTimers calls = new CallTimers(registry);
         for (RequestType type : RequestType.values()) {

@@ -30,6 +30,7 @@ public final class Reloaded<C, T> {
     private final Function<C, T> parser;
     private final Function<T, List<String>> checker;
     private final T first;
+    private volatile T current;
     private Seen<C> latest;
     private Seen<C> handled;
     private volatile @Nullable String error;
@@ -52,6 +53,7 @@ public final class Reloaded<C, T> {
         this.files = files;
         this.parser = parser;
         this.first = parser.apply(contents);
+        this.current = first;
         this.handled = new Seen.Contents<>(contents);
         this.latest = handled;
         check(first);
@@ -84,6 +86,11 @@ public final class Reloaded<C, T> {
         return first;
     }
 
+    /** The parsed content that is in force. */
+    public T current() {
+        return current;
+    }
+
     /** Reads the files again. If they have changed and are valid, passes the parsed content to the consumer. */
     void poll(Consumer<T> changed) {
         Seen<C> now = readFiles();
@@ -109,6 +116,7 @@ public final class Reloaded<C, T> {
         try {
             T parsed = parser.apply(contents);
             changed.accept(parsed);
+            current = parsed;
             error = null;
             check(parsed);
             LOG.info("{} has changed and is in force: {}", setting, parsed);

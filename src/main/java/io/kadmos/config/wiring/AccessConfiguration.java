@@ -31,7 +31,6 @@ import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.access.BrowserRules;
 import io.kadmos.http.access.BrowserRules.Authentication;
-import io.kadmos.http.admin.ReloadedFiles;
 import io.kadmos.observability.AccessMeters;
 import io.kadmos.observability.AuditOutput;
 import io.kadmos.problem.Outcomes;
@@ -48,14 +47,6 @@ class AccessConfiguration {
     @Bean
     ReloadTimer reloadTimer() {
         return new ReloadTimer();
-    }
-
-    @Bean
-    ReloadedFiles reloadedFiles(ReloadTimer timer) {
-        return () -> timer.watched().stream().map(each -> {
-            String[] setting = each.setting().split("=", 2);
-            return new ReloadedFiles.State(setting[0], setting[1], each.error().orElse(null), each.warnings());
-        }).toList();
     }
 
     @Bean
@@ -106,7 +97,8 @@ class AccessConfiguration {
         var authenticator = new Authenticator(tokens.first(),
                 new Issuers(new IssuerSources(settings.kubernetes(), parts.environment(), file)::of),
                 parts.sessions().apply(parts.keyring().keyring()), new ClusterClock(parts.node()));
-        meters.tokens(authenticator::nextExpiry, authenticator::failingIssuers, () -> tokens.error().isPresent());
+        meters.tokens(authenticator::nextExpiry, authenticator::failingIssuers, () -> tokens.error().isPresent(),
+                () -> tokens.current().hash());
         timer.watch(tokens, authenticator::replace);
         return authenticator;
     }

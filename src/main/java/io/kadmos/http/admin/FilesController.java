@@ -1,6 +1,5 @@
 package io.kadmos.http.admin;
 
-import java.util.List;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -14,10 +13,8 @@ final class FilesController {
         this.files = files;
     }
 
-    record FilesView(List<ReloadedFiles.State> files) {}
-
     @GetMapping("/cluster/files")
-    FilesView files() {
-        return new FilesView(files.states());
+    ReloadedFiles.View files() {
+        return files.view();
     }
 }

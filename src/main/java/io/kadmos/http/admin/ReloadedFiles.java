@@ -8,7 +8,15 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ReloadedFiles {
 
-    List<State> states();
+    View view();
+
+    /**
+     * The hashes are of the content in force, and should be the same on all nodes.
+     *
+     * @param tokensHash null without tokens
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record View(String node, @Nullable String tokensHash, String keyringHash, List<State> files) {}
 
     /**
      * The file of one setting.
