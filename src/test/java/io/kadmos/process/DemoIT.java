@@ -38,13 +38,14 @@ final class DemoIT {
     private Path directory;
 
     @Test
-    void producesTheOutputThatThePageOnTheDhtShows() throws IOException {
+    void producesTheOutputThatTheReadmeAndThePageOnTheDhtShow() throws IOException {
         Tool.named("jq");
         List<ManualStep> page = ManualStep.of("docs/dht.md");
         assertThat(page).hasSizeGreaterThan(8);
         try (DemoProcess demo = new DemoProcess(directory);
                 ManualShell shell = new ManualShell(directory, commands -> Pattern.compile("\\b808\\d\\b")
                         .matcher(commands).replaceAll(port -> "" + demo.port(Integer.parseInt(port.group()))))) {
+            shell.run(ManualStep.of("README.md"));
             shell.run(page);
         }
     }

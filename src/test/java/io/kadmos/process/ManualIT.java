@@ -42,12 +42,10 @@ final class ManualIT {
         try (ManualShell shell = new ManualShell(directory, this::relocate)) {
             shell.send(prelude(directory));
             shell.run(tutorial.subList(0, tutorial.size() - 1));
-            shell.run(ManualStep.of("README.md"));
             shell.run(api);
             shell.run(ManualStep.of("docs/recipes.md"));
             List<ManualStep> client = ManualStep.of("docs/cli.md");
             shell.run(client.subList(1, client.size())); // the prelude defines the function of the first step
-            shell.run(ManualStep.of("docs/backup.md"));
             shell.run(ManualStep.of("docs/reference/backup.md"));
             shell.run(List.of(tutorial.getLast())); // stops the cluster
         }

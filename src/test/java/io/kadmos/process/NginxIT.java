@@ -40,7 +40,7 @@ import io.kadmos.http.RunningGateway;
 final class NginxIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final List<String> PAGES = List.of("README.md", "docs/api.md", "docs/backup.md",
+    private static final List<String> PAGES = List.of("docs/api.md", "docs/backup.md",
             "docs/reference/backup.md");
     private static final Pattern NODE_URL = Pattern.compile("http://localhost:808\\d");
     /** Makes every curl command record its response headers and time out eventually. */
