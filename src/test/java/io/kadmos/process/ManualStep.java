@@ -22,8 +22,13 @@ record ManualStep(String commands, List<String> expected) {
 
     /** All steps of a page except Maven commands, because the build that runs this test has made the jar. */
     static List<ManualStep> of(String page) throws IOException {
+        return in(Files.readString(Path.of(page)));
+    }
+
+    /** The steps in a part of a page. */
+    static List<ManualStep> in(String markdown) {
         List<ManualStep> steps = new ArrayList<>();
-        for (MatchResult block : BLOCK.matcher(Files.readString(Path.of(page))).results().toList()) {
+        for (MatchResult block : BLOCK.matcher(markdown).results().toList()) {
             STEP.matcher(block.group(1).stripIndent() + "\n").results()
                     .map(step -> new ManualStep(step.group(1),
                             step.group(2).lines().map(line -> line.substring("# ".length())).toList()))

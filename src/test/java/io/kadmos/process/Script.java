@@ -34,8 +34,12 @@ record Script(Process process, Path log) implements AutoCloseable {
 
     /** Waits for the script, requires that it succeeded, and returns its output. */
     String succeed() throws IOException, InterruptedException {
+        return succeed(TIMEOUT);
+    }
+
+    String succeed(Duration limit) throws IOException, InterruptedException {
         try {
-            assertThat(process.waitFor(TIMEOUT)).as("the script ends:%n%s", output()).isTrue();
+            assertThat(process.waitFor(limit)).as("the script ends:%n%s", output()).isTrue();
             assertThat(process.exitValue()).as("exit status of:%n%s", output()).isZero();
             return output();
         } finally {
