@@ -1,0 +1,23 @@
+"""A client for the Kadmos key-value store. Begin with `Client`."""
+
+from ._client import Client
+from ._errors import KadmosError
+from ._functions import call, lock, mirror, update
+from ._lock import Lock
+from ._transaction import Check, Delete, Get, Put
+from ._values import Entry
+
+__all__ = [
+    "Check",
+    "Client",
+    "Delete",
+    "Entry",
+    "Get",
+    "KadmosError",
+    "Lock",
+    "Put",
+    "call",
+    "lock",
+    "mirror",
+    "update",
+]

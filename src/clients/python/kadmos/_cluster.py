@@ -1,0 +1,160 @@
+"""Sends a request to one node after another, and keeps track of whether it may have been applied."""
+
+from __future__ import annotations
+
+import math
+import random
+import time
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+
+from ._connections import BROKEN, Node, Response, tls_advice
+from ._deadline import Deadline
+from ._errors import LOG, NODE_TOO_OLD, KadmosError, TimedOutError, failure
+
+RETRY_WINDOW = 9 * 60
+"""Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive."""
+TEMPORARY = (429, 502, 503, 504)
+LARGE_BODY_BYTES = 1 << 20
+
+
+@dataclass
+class Request:
+    """A request that is safe to repeat."""
+
+    method: str
+    path: str
+    headers: Mapping[str, str | None] = field(default_factory=dict)
+    body: bytes = b""
+    is_write: bool = False
+    accept: Collection[int] = ()
+    """The statuses besides 2xx that are no failure."""
+    proof: str | None = None
+    """A header that a 2xx must have, because any web server can respond with 200."""
+    missing_feature: Callable[[Response], str | None] = lambda _: None
+    """Names what a node is too old for. Such a node has not applied the request."""
+    deadline: Deadline | None = None
+    retry_for: float | None = None
+    timeout: float = 10
+    """How long a node may be silent."""
+    max_bytes: float = math.inf
+    is_stream: bool = False
+    """Whether the caller reads and closes a successful response."""
+
+
+class Cluster:
+    """Stays with one node until a request fails there. Thread-safe."""
+
+    def __init__(self, nodes: Sequence[Node], token: Callable[[], str | None], retry_for: float) -> None:
+        self.nodes = nodes
+        self.token = token
+        self.retry_for = retry_for
+        self.preferred = 0
+
+    def send(self, request: Request) -> Response:
+        call = _Call(self, request)
+        try:
+            return call.run()
+        except KadmosError as error:
+            error.outcome_unknown |= call.may_be_applied
+            raise
+
+
+class _Call:
+    """The attempts of one request."""
+
+    def __init__(self, cluster: Cluster, request: Request) -> None:
+        self.cluster = cluster
+        self.request = request
+        seconds = cluster.retry_for if request.retry_for is None else request.retry_for
+        self.deadline = Deadline.after(min(seconds, request.deadline.remaining() if request.deadline else math.inf))
+        self.may_be_applied = False
+        self.failures: dict[str, str] = {}
+        self.too_old: set[Node] = set()
+        self.has_tls_failed = False
+        self.retry_after = 0
+
+    def run(self) -> Response:
+        nodes, first, pause = self.cluster.nodes, self.cluster.preferred, 0.1
+        while not self.deadline.has_passed():
+            for index in (*range(first, len(nodes)), *range(first)):
+                if self.deadline.has_passed():
+                    break
+                if (response := self.attempt(nodes[index])) is not None:
+                    return response
+                self.cluster.preferred = (index + 1) % len(nodes)
+            if self.has_tls_failed:
+                raise failure(self.describe(), "/client/tls")
+            if len(self.too_old) == len(nodes):
+                raise failure(self.describe(), NODE_TOO_OLD)
+            time.sleep(min(max(self.retry_after, random.uniform(pause / 2, pause)), self.deadline.remaining()))
+            pause, self.retry_after = min(2 * pause, 1), 0
+        raise TimedOutError(f"timed out: {self.describe()}")
+
+    def attempt(self, node: Node) -> Response | None:
+        """Returns None if another attempt may succeed."""
+        try:
+            response = self.exchange(node)
+        except KadmosError:
+            raise
+        except BROKEN as error:
+            advice = tls_advice(error)
+            self.has_tls_failed |= advice is not None
+            self.record(node, f"{error}; {advice}" if advice else str(error) or repr(error))
+            return None
+        if feature := self.request.missing_feature(response):
+            response.close()
+            self.too_old.add(node)
+            self.record(node, f"the node is too old for {feature}, and must be upgraded")
+            return None
+        if response.status < 300 and self.request.proof and self.request.proof not in response.headers:
+            response.close()
+            message = f"the response has no header {self.request.proof}; {node.url} must be the client port of a node"
+            raise failure(message, outcome_unknown=self.request.is_write)
+        if response.status < 300 or response.status in self.request.accept:
+            return response
+        is_rejection = response.status < 500 or response.status == 507
+        if self.request.is_write and not is_rejection and response.problem().get("outcome") != "not-applied":
+            self.may_be_applied = True
+        if response.status not in TEMPORARY:
+            raise response.error()
+        seconds = response.headers.get("Retry-After", "")
+        self.retry_after = int(seconds) if seconds.isdecimal() else 0
+        self.record(node, str(response.error()))
+        return None
+
+    def exchange(self, node: Node) -> Response:
+        request, token, requested_at = self.request, self.cluster.token(), Deadline.after(0)
+        headers = {"User-Agent": "kadmos-python", "Authorization": f"Bearer {token}" if token else None}
+        sent = {name: value for name, value in {**headers, **request.headers}.items() if value is not None}
+        timeout = max(request.timeout, 60) if len(request.body) > LARGE_BODY_BYTES else request.timeout
+        with ExitStack() as cleanup:
+            connection = node.connect(max(0.001, min(timeout, self.deadline.remaining())))
+            cleanup.callback(connection.close)
+            socket = connection.sock
+            try:
+                response = node.exchange(connection, request.method, request.path, sent, request.body)
+                cleanup.callback(response.close)
+                response.requested_at, response.follows_unknown = requested_at, self.may_be_applied
+                if (response.length or 0) > request.max_bytes:
+                    raise failure(f"the value must have at most {request.max_bytes} bytes, not {response.length}")
+                if request.is_stream and response.status == 200:
+                    socket.settimeout(60)  # an idle stream sends an ID every 20 seconds
+                    cleanup.pop_all()
+                    socket.close()  # takes effect when the response is closed
+                    return response
+                response.body = response.read()
+            except BROKEN as error:
+                self.may_be_applied |= request.is_write and tls_advice(error) is None
+                raise
+            cleanup.pop_all()
+        node.keep(connection)
+        return response
+
+    def record(self, node: Node, reason: str) -> None:
+        LOG.debug("%s: %s", node.url, reason)
+        self.failures[node.url] = reason
+
+    def describe(self) -> str:
+        return "; ".join(f"{url}: {reason}" for url, reason in self.failures.items()) or "no time was left"
