@@ -1,0 +1,112 @@
+// The public methods of the client, which index.d.ts describes.
+
+import { Cluster } from './cluster.js';
+import { invalid } from './errors.js';
+import { listing, read, update, write } from './keys.js';
+import { hold } from './lock.js';
+import { Mirror } from './mirror.js';
+import { transact, updateAll } from './transaction.js';
+import { Entry, contentTypeOf, duration, keyPath, only, textOf, toBytes } from './values.js';
+
+/** @import { Client as Api, ClientOptions } from '../index.js' */
+
+/** @implements {Api} */
+export class Client {
+  #cluster;
+
+  /** @param {ClientOptions} options */
+  constructor(options = {}) {
+    this.#cluster = new Cluster(options);
+  }
+
+  /** @type {Api['get']} */
+  get(key) {
+    return read(this.#cluster, key);
+  }
+
+  /** @type {Api['put']} */
+  async put(key, value, options = {}) {
+    const { ttl, contentType, ifMatch, ifAbsent } = only(options, 'ttl', 'contentType', 'ifMatch', 'ifAbsent');
+    const headers = { 'Content-Type': contentType ?? contentTypeOf(value), 'If-Match': ifMatch,
+      'If-None-Match': ifAbsent ? '*' : undefined };
+    const path = keyPath(key, { ttl: duration(ttl) });
+    const reply = await write(this.#cluster, { method: 'PUT', path, headers, body: toBytes(value) });
+    return reply.header('Kadmos-Version') ?? '';
+  }
+
+  /** @type {Api['delete']} */
+  async delete(key, options = {}) {
+    const headers = { 'If-Match': only(options, 'ifMatch').ifMatch };
+    await write(this.#cluster, { method: 'DELETE', path: keyPath(key), headers });
+  }
+
+  /** @type {Api['add']} */
+  async add(key, amount = 1, options = {}) {
+    if (typeof amount !== 'bigint' && !Number.isSafeInteger(amount)) {
+      throw invalid(`amount must be a bigint or a safe integer, not ${amount}`);
+    }
+    const initialTtl = duration(only(options, 'initialTtl').initialTtl, 'initialTtl');
+    const reply = await write(this.#cluster, { method: 'POST', path: keyPath(key, { add: `${amount}`, initialTtl }) });
+    return reply.status === 200 ? BigInt(reply.body.toString()) : undefined;
+  }
+
+  /** @type {Api['keys']} */
+  async* keys(prefix = '', bounds = {}) {
+    for await (const { key } of listing(this.#cluster, prefix, bounds)) yield key;
+  }
+
+  /** @type {Api['list']} */
+  async* list(prefix = '', bounds = {}) {
+    for await (const fields of listing(this.#cluster, prefix, bounds, 'true')) {
+      const entry = 'value' in fields ? new Entry(fields.key, fields) : await this.get(fields.key);
+      if (entry) yield entry;
+    }
+  }
+
+  /** @type {Api['update']} */
+  async update(key, change, ...rest) {
+    requireNoOptions(rest);
+    return textOf(key, await update(this.#cluster, key, 'text', change));
+  }
+
+  /** @type {Api['updateBytes']} */
+  async updateBytes(key, change, ...rest) {
+    requireNoOptions(rest);
+    return update(this.#cluster, key, 'value', change);
+  }
+
+  /** @type {Api['updateAll']} */
+  updateAll(keys, change, options = {}) {
+    return updateAll(this.#cluster, keys, 'text', change, options);
+  }
+
+  /** @type {Api['updateAllBytes']} */
+  updateAllBytes(keys, change, options = {}) {
+    return updateAll(this.#cluster, keys, 'value', change, options);
+  }
+
+  /** @type {Api['transact']} */
+  transact(operations, options = {}) {
+    return transact(this.#cluster, operations, options);
+  }
+
+  /** @type {Api['lock']} */
+  lock(key, ttl, work, options) {
+    return hold(this.#cluster, key, ttl, work, options);
+  }
+
+  /** @type {Api['mirror']} */
+  mirror(prefix, options = {}) {
+    const { maxBytes = 64 << 20, signal } = only(options, 'maxBytes', 'signal');
+    return new Mirror(this.#cluster, { maxBytes, signal }, entry => entry).follow(prefix);
+  }
+
+  close() {
+    this.#cluster.nodes.forEach(node => node.agent.destroy());
+  }
+}
+
+/** A guard must not be ignored. @param {unknown[]} rest */
+function requireNoOptions(rest) {
+  if (rest.length > 0) throw invalid('an update of one key has no options; a guarded update must use updateAll');
+}

@@ -1,0 +1,161 @@
+// Sends a request to one node after another, and keeps track of whether it may have been applied.
+
+import { readFileSync } from 'node:fs';
+import { Broken, Node, tlsContext } from './connections.js';
+import { Deadline, pause } from './deadline.js';
+import { KadmosError, TIMEOUT, describe, invalid } from './errors.js';
+import { only } from './values.js';
+
+/** @import { ClientOptions } from '../index.js' */
+/** @import { Reply } from './connections.js' */
+
+/**
+ * @typedef {object} Request A request that is safe to repeat.
+ * @property {string} method
+ * @property {string} path
+ * @property {Record<string, string | undefined>} [headers]
+ * @property {Buffer} [body]
+ * @property {boolean} [isWrite]
+ * @property {number[]} [accept] The statuses besides 2xx that are no failure.
+ * @property {string} [proof] A header that a 2xx must have, because any web server can respond with 200.
+ * @property {(reply: Reply) => string | false} [missingFeature] Names what a node is too old for.
+ * @property {Deadline} [deadline]
+ * @property {number} [retryFor]
+ * @property {number} [timeout] How long a node may be silent.
+ * @property {number} [maxBytes]
+ * @property {boolean} [isStream] Whether the caller reads and closes a successful response.
+ * @property {AbortSignal} [signal]
+ */
+
+/** Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive. */
+export const RETRY_WINDOW = 9 * 60;
+const TEMPORARY = [429, 502, 503, 504];
+const LARGE_BODY_BYTES = 1 << 20;
+
+/** Stays with one node until a request fails there. */
+export class Cluster {
+  preferred = 0;
+
+  /** @param {ClientOptions} options */
+  constructor(options) {
+    const { env } = process;
+    const { urls = env.KADMOS_URL || 'http://localhost:8080', token = env.KADMOS_TOKEN, tokenFile, retryFor = 30,
+      caFile = env.KADMOS_CA_FILE, certFile = env.KADMOS_CERT_FILE, keyFile = env.KADMOS_KEY_FILE,
+    } = only(options, 'urls', 'token', 'tokenFile', 'caFile', 'certFile', 'keyFile', 'retryFor');
+    if (urls.length === 0 || !(retryFor > 0 && retryFor <= RETRY_WINDOW)) {
+      throw invalid(`urls must not be empty, and retryFor must be above 0 and at most ${RETRY_WINDOW}`);
+    }
+    const all = (typeof urls === 'string' ? urls.split(',') : urls).map(url => url.trim());
+    const tls = all.some(url => /^https/i.test(url)) ? tlsContext(caFile, certFile, keyFile) : undefined;
+    this.nodes = all.map(url => new Node(url, tls));
+    this.token = () => (tokenFile ? readToken(tokenFile) : token)?.trim();
+    this.retryFor = retryFor;
+  }
+
+  /** @param {Request} request */
+  async send(request) {
+    const call = new Call(this, request);
+    try {
+      return await call.run();
+    } catch (error) {
+      if (error instanceof KadmosError) error.outcomeUnknown ||= call.mayBeApplied;
+      throw error;
+    }
+  }
+}
+
+/** The attempts of one request. */
+class Call {
+  mayBeApplied = false;
+  failures = new Map();
+  tooOld = new Set();
+  hasTlsFailed = false;
+  retryAfter = 0;
+
+  /**
+   * @param {Cluster} cluster
+   * @param {Request} request
+   */
+  constructor(cluster, request) {
+    this.cluster = cluster;
+    this.request = request;
+    const { retryFor = cluster.retryFor, deadline } = request;
+    this.deadline = new Deadline(Math.min(retryFor, deadline?.remaining() ?? Infinity));
+  }
+
+  async run() {
+    const { nodes, preferred } = this.cluster, { signal } = this.request;
+    for (let attempts = 0, delay = 0.1; !this.deadline.hasPassed();) {
+      signal?.throwIfAborted();
+      const reply = await this.attempt(nodes[(preferred + attempts++) % nodes.length]);
+      if (reply) return reply;
+      signal?.throwIfAborted();
+      this.cluster.preferred = (preferred + attempts) % nodes.length;
+      if (attempts % nodes.length > 0) continue;
+      if (this.hasTlsFailed) throw this.error('/client/tls');
+      if (this.tooOld.size === nodes.length) throw this.error('/client/node-too-old');
+      const seconds = Math.max(this.retryAfter, delay * (1 + Math.random()) / 2);
+      await pause(Math.min(seconds, this.deadline.remaining()), signal);
+      [delay, this.retryAfter] = [Math.min(2 * delay, 1), 0];
+    }
+    throw this.error(TIMEOUT, 'timed out: ');
+  }
+
+  /** Returns nothing if another attempt may succeed. @param {Node} node */
+  async attempt(node) {
+    const { isWrite = false, accept = [], proof, missingFeature } = this.request, reply = await this.exchange(node);
+    if (!reply) return undefined;
+    reply.followsUnknown = this.mayBeApplied;
+    const { status } = reply, feature = missingFeature?.(reply);
+    if (feature) {
+      reply.stream.destroy();
+      this.tooOld.add(node);
+      this.failures.set(node.url, `the node is too old for ${feature}, and must be upgraded`);
+      return undefined;
+    }
+    if (status < 300 && proof && !reply.header(proof)) {
+      reply.stream.destroy();
+      throw new KadmosError(`the response has no header ${proof}; ${node.url} must be the client port of a node`,
+        { outcomeUnknown: isWrite });
+    }
+    if (status < 300 || accept.includes(status)) return reply;
+    this.mayBeApplied ||= isWrite && status >= 500 && status !== 507 && reply.problem().outcome !== 'not-applied';
+    if (!TEMPORARY.includes(status)) throw reply.error();
+    this.retryAfter = Number(reply.header('Retry-After')) || 0;
+    this.failures.set(node.url, reply.error().message);
+    return undefined;
+  }
+
+  /** @param {Node} node */
+  async exchange(node) {
+    const { body, timeout = 10, isWrite = false } = this.request, token = this.cluster.token();
+    const headers = { 'User-Agent': 'kadmos-javascript', ...this.request.headers,
+      ...(token && { Authorization: `Bearer ${token}` }) };
+    const patience = body && body.length > LARGE_BODY_BYTES ? Math.max(timeout, 60) : timeout;
+    try {
+      return await node.exchange({ ...this.request, headers },
+        Math.max(0.001, Math.min(patience, this.deadline.remaining())));
+    } catch (error) {
+      if (!(error instanceof Broken)) throw error;
+      this.mayBeApplied ||= isWrite && error.mayHaveArrived;
+      this.hasTlsFailed ||= error.hasTlsFailed;
+      this.failures.set(node.url, error.message);
+      return undefined;
+    }
+  }
+
+  /** @param {string} type */
+  error(type, beginning = '') {
+    const reasons = [...this.failures].map(([url, reason]) => `${url}: ${reason}`).join('; ');
+    return new KadmosError(beginning + (reasons || 'no time was left'), { type });
+  }
+}
+
+/** Reads synchronously, so that a renewal does not wait for the thread pool. @param {string} file */
+function readToken(file) {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    throw invalid(`tokenFile must be a readable text file: ${describe(error)}`, error);
+  }
+}

@@ -1,0 +1,190 @@
+// One HTTP exchange with one node, over a connection that is kept for the next.
+
+import { readFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
+import { TLSSocket, createSecureContext } from 'node:tls';
+import { Deadline } from './deadline.js';
+import { KadmosError, describe, invalid } from './errors.js';
+
+/** @import { Request } from './cluster.js' */
+/** @import { Json } from './values.js' */
+
+const MAX_IDLE_CONNECTIONS = 16;
+const MAX_IDLE_MILLIS = 30_000;
+const MAX_TIMER_MILLIS = 2 ** 31 - 1;
+const BLOCK_BYTES = 1 << 16;
+
+/** The response of a node or a proxy. */
+export class Reply {
+  body = Buffer.alloc(0);
+  /** Whether an earlier attempt of the request may have been applied. */
+  followsUnknown = false;
+
+  /**
+   * @param {http.IncomingMessage} stream
+   * @param {Deadline} requestedAt
+   */
+  constructor(stream, requestedAt) {
+    this.stream = stream;
+    this.status = stream.statusCode ?? 0;
+    this.requestedAt = requestedAt;
+  }
+
+  /** @param {string} name */
+  header(name) {
+    return this.stream.headers[name.toLowerCase()]?.toString();
+  }
+
+  /** The body if it is JSON, and otherwise no fields. @returns {Json} */
+  json() {
+    try {
+      return Object(JSON.parse(this.body.toString()));
+    } catch {
+      return {};
+    }
+  }
+
+  problem() {
+    return this.status >= 400 ? this.json() : {};
+  }
+
+  error(outcomeUnknown = false) {
+    const { type, detail = 'comes from a proxy or another server, not from a node' } = this.problem();
+    const advice = this.status === 401 ? '; KADMOS_TOKEN or the option token must hold a valid token' : '';
+    return new KadmosError(`${this.status} ${detail}${advice}${type ? ` (${type})` : ''}`,
+      { type, status: this.status, outcomeUnknown });
+  }
+}
+
+/** An exchange without a complete response. */
+export class Broken extends Error {
+  /**
+   * @param {unknown} cause
+   * @param {import('node:net').Socket | null} socket
+   * @param {boolean} wasConnected
+   */
+  constructor(cause, socket, wasConnected) {
+    const advice = tlsAdvice(describe(cause), socket);
+    super(describe(cause) + (advice ? `; ${advice}` : ''));
+    this.hasTlsFailed = advice !== undefined;
+    this.mayHaveArrived = wasConnected && !this.hasTlsFailed;
+  }
+}
+
+/** The connections to one node. */
+export class Node {
+  /**
+   * @param {string} url
+   * @param {import('node:tls').SecureContext} [secureContext]
+   */
+  constructor(url, secureContext) {
+    if (url.includes('@')) throw invalid('a URL must not contain credentials; use KADMOS_TOKEN or the option token');
+    if (!/^https?:\/\/[^?#\s]+$/i.test(url) || !URL.canParse(url)) {
+      throw invalid(`a URL in KADMOS_URL or urls must have the form http://host:8080, not "${url}"`);
+    }
+    this.url = url.replace(/\/+$/, '');
+    this.root = new URL(url).pathname.replace(/\/+$/, '');
+    this.transport = /^https/i.test(url) ? https : http;
+    this.agent = new this.transport.Agent(
+      { keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS, timeout: MAX_IDLE_MILLIS, secureContext });
+  }
+
+  /**
+   * @param {Request} request
+   * @param {number} timeout how long the node may be silent
+   */
+  async exchange({ method, path, headers = {}, body, signal, isStream, maxBytes = Infinity }, timeout) {
+    const requestedAt = new Deadline(0);
+    const outgoing = this.#open({ method, path: this.root + path, signal },
+      { ...headers, 'Content-Length': body?.length.toString() });
+    let wasConnected = false, isSilent = false;
+    // The timeout of a socket can take twice as long during a TLS handshake.
+    const timer = setTimeout(() => {
+      isSilent = true;
+      outgoing.destroy();
+    }, Math.min(timeout * 1000, MAX_TIMER_MILLIS));
+    outgoing.on('socket', socket => {
+      wasConnected = outgoing.reusedSocket;
+      if (wasConnected) return;
+      socket.once(socket instanceof TLSSocket ? 'secureConnect' : 'connect', () => wasConnected = true);
+    });
+    try {
+      const response = new Promise((resolve, reject) => outgoing.on('response', resolve).on('error', reject));
+      writeInBlocks(outgoing, body, timer);
+      const reply = new Reply(await response, requestedAt), length = Number(reply.header('Content-Length'));
+      if (length > maxBytes) throw new KadmosError(`the value must have at most ${maxBytes} bytes, not ${length}`);
+      if (isStream && reply.status === 200) {
+        outgoing.setTimeout(60_000, () => outgoing.destroy()); // an idle stream sends an ID every 20 seconds
+        return reply;
+      }
+      const blocks = [];
+      for await (const block of reply.stream) {
+        blocks.push(block);
+        timer.refresh();
+      }
+      reply.body = Buffer.concat(blocks);
+      if (!outgoing.writableEnded) outgoing.destroy(); // the node has responded before it has read the body
+      return reply;
+    } catch (error) {
+      outgoing.destroy();
+      if (error instanceof KadmosError) throw error;
+      throw new Broken(isSilent ? 'the node is silent' : error, outgoing.socket, wasConnected);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /**
+   * @param {http.RequestOptions} options
+   * @param {Record<string, string | undefined>} all
+   */
+  #open(options, all) {
+    const headers = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+    try {
+      return this.transport.request(this.url, { ...options, headers, agent: this.agent });
+    } catch (error) {
+      throw invalid(`the token and the request must be valid in HTTP: ${describe(error)}`);
+    }
+  }
+}
+
+/** @type {(outgoing: http.ClientRequest, body: Buffer | undefined, timer: NodeJS.Timeout) => void} */
+function writeInBlocks(outgoing, body, timer) {
+  if (!body || body.length <= BLOCK_BYTES) {
+    outgoing.end(body);
+    return;
+  }
+  outgoing.write(body.subarray(0, BLOCK_BYTES), error => {
+    if (!error) writeInBlocks(outgoing, body.subarray(BLOCK_BYTES), timer.refresh());
+  });
+}
+
+/** @type {(caFile?: string, certFile?: string, keyFile?: string) => import('node:tls').SecureContext} */
+export function tlsContext(caFile, certFile, keyFile) {
+  if (!certFile !== !keyFile) {
+    throw invalid('KADMOS_CERT_FILE and KADMOS_KEY_FILE (certFile and keyFile) must be set together');
+  }
+  try {
+    const [ca, cert, key] = [caFile, certFile, keyFile].map(file => file ? readFileSync(file) : undefined);
+    if (ca?.includes('-BEGIN ') === false) throw new Error(`${caFile} has no certificate`);
+    return createSecureContext({ ca, cert, key });
+  } catch (error) {
+    throw invalid(`KADMOS_CA_FILE, KADMOS_CERT_FILE and KADMOS_KEY_FILE must name PEM files: ${describe(error)}`);
+  }
+}
+
+/**
+ * What to change if TLS has failed in a way that a retry would not remove.
+ * @type {(message: string, socket: import('node:net').Socket | null) => string | undefined}
+ */
+function tlsAdvice(message, socket) {
+  if (socket instanceof TLSSocket && socket.authorizationError) {
+    return 'KADMOS_CA_FILE or caFile must name the issuer of a valid certificate for this host';
+  }
+  if (/alert .*(certificate|unknown ca)/.test(message)) {
+    return 'KADMOS_CERT_FILE or certFile must name a certificate that the node accepts';
+  }
+  return /wrong version number|packet length too long/.test(message)
+    ? 'the URL must begin with http:// if the port does not use TLS' : undefined;
+}

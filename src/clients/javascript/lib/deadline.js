@@ -1,0 +1,26 @@
+import { setTimeout } from 'node:timers/promises';
+
+/** Passes on the earlier of two clocks: one stops while the machine sleeps, and the other can be set back. */
+export class Deadline {
+  /** @param {number} seconds */
+  constructor(seconds, monotonic = performance.now(), wall = Date.now()) {
+    this.monotonic = monotonic + seconds * 1000;
+    this.wall = wall + seconds * 1000;
+  }
+
+  /** @param {number} seconds */
+  plus(seconds) {
+    return new Deadline(seconds, this.monotonic, this.wall);
+  }
+
+  remaining() {
+    return Math.max(0, Math.min(this.monotonic - performance.now(), this.wall - Date.now())) / 1000;
+  }
+
+  hasPassed() {
+    return this.remaining() === 0;
+  }
+}
+
+/** Ends early if the signal aborts. @type {(seconds: number, signal?: AbortSignal) => Promise<void>} */
+export const pause = (seconds, signal) => setTimeout(seconds * 1000, undefined, { signal }).catch(() => {});

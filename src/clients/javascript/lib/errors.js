@@ -1,0 +1,33 @@
+// The error type of the client, and its warnings.
+
+export const CONDITION_FAILED = '/problems/precondition-failed';
+export const LOCK_LOST = '/problems/lock-lost';
+export const TIMEOUT = '/client/timeout';
+
+export class KadmosError extends Error {
+  name = 'KadmosError';
+
+  /**
+   * @param {string} message
+   * @param {{ type?: string, status?: number, outcomeUnknown?: boolean, cause?: unknown }} details
+   */
+  constructor(message, { type = '', status = 0, outcomeUnknown = false, cause } = {}) {
+    super(message, cause === undefined ? {} : { cause });
+    this.type = type;
+    this.status = status;
+    this.outcomeUnknown = outcomeUnknown;
+  }
+}
+
+/** @type {(message: string, cause?: unknown) => KadmosError} */
+export const invalid = (message, cause) => new KadmosError(message, { type: '/client/invalid-argument', cause });
+
+/** @type {(error: unknown, type: string) => boolean} */
+export const hasType = (error, type) => error instanceof KadmosError && error.type === type;
+
+/** @type {(error: unknown) => string} */
+export const describe = error => error instanceof AggregateError ? error.errors.map(describe).join(', ')
+  : error instanceof Error ? error.message.trim() : String(error);
+
+/** @type {(message: string) => void} */
+export const warn = message => process.emitWarning(message, 'KadmosWarning');
