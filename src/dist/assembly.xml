@@ -53,4 +53,19 @@
             <fileMode>0644</fileMode>
         </file>
     </files>
+    <fileSets>
+        <fileSet>
+            <directory>src/clients</directory>
+            <outputDirectory>clients</outputDirectory>
+            <includes>
+                <include>python/pyproject.toml</include>
+                <include>python/kadmos/*.py</include>
+                <include>python/kadmos/py.typed</include>
+                <include>javascript/package.json</include>
+                <include>javascript/index.*</include>
+                <include>javascript/lib/*.js</include>
+            </includes>
+            <fileMode>0644</fileMode>
+        </fileSet>
+    </fileSets>
 </assembly>

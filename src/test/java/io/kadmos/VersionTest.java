@@ -14,7 +14,7 @@ import io.kadmos.config.startup.CommandLine;
 final class VersionTest {
 
     @Test
-    void isTheSameInThePomTheChartTheImageAndTheProgram() throws IOException {
+    void isTheSameInThePomTheChartTheImageTheClientsAndTheProgram() throws IOException {
         String version = find("pom.xml", "<artifactId>kadmos</artifactId>\\s*<version>(.+)</version>");
 
         assertThat(version).matches("\\d+\\.\\d+\\.\\d+");
@@ -23,6 +23,8 @@ final class VersionTest {
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^appVersion: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker tag \\S+ \\S+:(\\S+)")).isEqualTo(version);
+        assertThat(find("src/clients/python/pyproject.toml", "(?m)^version = \"(.+)\"")).isEqualTo(version);
+        assertThat(find("src/clients/javascript/package.json", "\"version\": \"(.+)\"")).isEqualTo(version);
         assertThat(find("Dockerfile", "(?m)^ARG VERSION=(.+)")).isEqualTo(version);
         assertThat(find("Dockerfile", "image\\.version=\"(.+)\"")).isEqualTo("$VERSION");
     }
