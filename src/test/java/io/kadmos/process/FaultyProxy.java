@@ -26,7 +26,7 @@ public final class FaultyProxy implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final ServerSocket server;
-    private final int target;
+    private final Target target;
     private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
     private volatile Script script = Exchange::forward;
 
@@ -36,7 +36,18 @@ public final class FaultyProxy implements AutoCloseable {
         void handle(Exchange exchange) throws IOException, InterruptedException;
     }
 
+    /** Opens a connection to the node, which may use TLS. */
+    @FunctionalInterface
+    interface Target {
+
+        Socket connect() throws IOException;
+    }
+
     public FaultyProxy(int target) throws IOException {
+        this(() -> new Socket(LOOPBACK, target));
+    }
+
+    FaultyProxy(Target target) throws IOException {
         this.target = target;
         this.server = new ServerSocket(0, 0, LOOPBACK);
         Thread.ofPlatform().daemon().start(this::accept);
@@ -196,7 +207,7 @@ public final class FaultyProxy implements AutoCloseable {
         }
 
         private Socket send() throws IOException {
-            Socket node = new Socket(LOOPBACK, target);
+            Socket node = target.connect();
             node.getOutputStream().write((head + "Connection: close\r\n\r\n").getBytes(ISO_8859_1));
             body.writeTo(node.getOutputStream());
             return node;

@@ -17,9 +17,14 @@ public final class ManualPage {
     public static List<String> examples(String heading, String language, int count) throws IOException {
         String page = Files.readString(Path.of("docs/clients.md"));
         String section = page.substring(page.indexOf("\n## " + heading + "\n") + 1).split("\n## ", 2)[0];
-        List<String> blocks = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$").matcher(section).results()
-                .map(block -> block.group(1)).toList();
+        List<String> blocks = blocks(section, language);
         assertThat(blocks).as("examples under " + heading).hasSize(count);
         return blocks;
+    }
+
+    /** The code blocks of a language in any Markdown. */
+    static List<String> blocks(String text, String language) {
+        return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$").matcher(text).results()
+                .map(block -> block.group(1)).toList();
     }
 }

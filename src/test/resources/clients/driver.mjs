@@ -1,0 +1,76 @@
+// Runs the commands of ClientDriver with the JavaScript client.
+
+import { createInterface } from 'node:readline';
+import { Client, KadmosError } from 'kadmos-client';
+
+const db = new Client({ retryFor: Number(process.env.RETRY_FOR) });
+const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+const input = async () => (await lines.next()).value;
+const show = entry => !entry ? 'absent' : entry.hasValue ? entry.text : 'omitted';
+const hex = bytes => Buffer.from(bytes).toString('hex');
+let copy, latest;
+
+async function serve(guard) {
+  for (let line; (line = await input()) !== 'unlock';) {
+    try {
+      console.log(`${await run(guard, ...line.split(' ').map(word => word === '-' ? undefined : word))}`);
+    } catch (error) {
+      if (!(error instanceof KadmosError)) throw error;
+      console.log(`error ${error.status} ${error.type || '-'} ${error.outcomeUnknown} ${error.message}`);
+    }
+  }
+}
+
+const run = (guard, command, key, a, b) => ({
+  'get': async () => show(await db.get(key)),
+  'get-hex': async () => hex((await db.get(key)).value),
+  'put': () => db.put(key, a, { ifMatch: b }),
+  'put-hex': () => db.put(key, Buffer.from(a, 'hex'), { ttl: 3600, contentType: b }),
+  'create': () => db.put(key, a, { ifAbsent: true }),
+  'delete': () => db.delete(key, { ifMatch: a }).then(() => 'ok'),
+  'add': () => db.add(key, BigInt(a), { initialTtl: 3600 }),
+  'keys': () => join(db.keys(key, { after: a, before: b }), String),
+  'list': () => join(db.list(key, { after: a, before: b }), show),
+  'append': () => db.update(key, async (old = '') => old + a),
+  'append-hex': () => db.updateBytes(key, old => Buffer.from(hex(old) + a, 'hex')).then(hex),
+  'return-nothing': () => db.update(key, () => {}),
+  'move': async () => (await db.updateAll([key, a], async values => {
+    await null;
+    values.set(a, (values.get(a) ?? '') + values.get(key)).delete(key);
+  }, { guard })).get(a),
+  'transact': async () => join(
+    await db.transact([{ check: b, ifAbsent: true }, { put: key, value: a }, { get: key }, { get: b }], { guard }), show),
+  'lock': () => db.lock(key, Number(a), held => {
+    console.log(`${held.fence}`);
+    return serve(held);
+  }, { wait: b && Number(b) }).then(() => 'ok', error => error.status === 423 ? 'taken' : Promise.reject(error)),
+  'held': () => guard.isHeld(),
+  'busy': () => {
+    for (const end = Date.now() + key * 1000; Date.now() < end;);
+    return 'ok';
+  },
+  'lock-until-interrupt': () => {
+    const stop = new AbortController();
+    input().then(() => stop.abort());
+    return db.lock(key, 3600, () => 'acquired', { signal: stop.signal })
+      .catch(error => error === stop.signal.reason ? 'interrupted' : Promise.reject(error));
+  },
+  'mirror': async () => {
+    copy = db.mirror(key);
+    latest = (await copy.next()).value;
+    return latest.size;
+  },
+  'await': async () => {
+    while (show(latest.get(key)) !== a) latest = (await copy.next()).value;
+    return a;
+  },
+  'peek': () => show(latest.get(key)),
+})[command]();
+
+async function join(items, format) {
+  const texts = [];
+  for await (const item of items) texts.push(format(item));
+  return texts.join(' ');
+}
+
+await serve();

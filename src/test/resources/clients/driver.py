@@ -1,0 +1,103 @@
+"""Runs the commands of ClientDriver with the Python client."""
+
+import os
+import signal
+import threading
+import time
+
+import kadmos
+
+db = kadmos.Client(retry_for=int(os.environ["RETRY_FOR"]))
+
+
+def serve(guard=None):
+    while (words := input().split()) != ["unlock"]:
+        try:
+            print(run(guard, *(None if word == "-" else word for word in words)), flush=True)
+        except kadmos.KadmosError as error:
+            print(f"error {error.status} {error.type or '-'} {str(error.outcome_unknown).lower()} {error}", flush=True)
+
+
+def run(guard, command, key=None, a=None, b=None):
+    def move(values):
+        values[a] = values.get(a, "") + values.pop(key)
+
+    def transact():
+        operations = [kadmos.Check(b, if_absent=True), kadmos.Put(key, a), kadmos.Get(key), kadmos.Get(b)]
+        return " ".join(map(show, db.transact(operations, guard=guard)))
+
+    commands = {
+        "get": lambda: show(db.get(key)),
+        "get-hex": lambda: db.get(key).value.hex(),
+        "put": lambda: db.put(key, a, if_match=b),
+        "put-hex": lambda: db.put(key, bytes.fromhex(a), ttl=3600, content_type=b),
+        "create": lambda: db.put(key, a, if_absent=True),
+        "delete": lambda: db.delete(key, if_match=a) or "ok",
+        "add": lambda: db.add(key, int(a), initial_ttl=3600),
+        "keys": lambda: " ".join(db.keys(key, after=a, before=b)),
+        "list": lambda: " ".join(map(show, db.list(key, after=a, before=b))),
+        "append": lambda: db.update(key, lambda old: (old or "") + a),
+        "append-hex": lambda: db.update_bytes(key, lambda old: old + bytes.fromhex(a)).hex(),
+        "return-nothing": lambda: db.update(key, lambda old: None),
+        "move": lambda: db.update_all([key, a], move, guard=guard)[a],
+        "transact": transact,
+        "lock": lambda: lock(key, int(a), b and int(b)),
+        "held": lambda: str(guard.is_held()).lower(),
+        "busy": lambda: busy(int(key)),
+        "lock-until-interrupt": lambda: lock_until_interrupt(key),
+        "mirror": lambda: mirror(key),
+        "await": lambda: next(a for values in copy if show(values.get(key)) == a),
+        "peek": lambda: show(latest.get(key)),
+    }
+    return commands[command]()
+
+
+def show(entry):
+    return "absent" if entry is None else entry.text if entry.has_value else "omitted"
+
+
+def lock(key, ttl, wait):
+    try:
+        with db.lock(key, ttl, wait=wait) as held:
+            print(held.fence, flush=True)
+            serve(held)
+    except TimeoutError as error:
+        if error.status == 423:
+            return "taken"
+        raise
+    return "ok"
+
+
+def busy(seconds):
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        pass
+    return "ok"
+
+
+def lock_until_interrupt(key):
+    def interrupt():
+        input()
+        signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    threading.Thread(target=interrupt).start()
+    try:
+        with db.lock(key, 3600):
+            return "acquired"
+    except KeyboardInterrupt:
+        return "interrupted"
+
+
+def mirror(prefix):
+    def states():
+        global latest
+        for latest in db.mirror(prefix):
+            yield latest
+
+    global copy
+    copy = states()
+    return len(next(copy))
+
+
+serve()
