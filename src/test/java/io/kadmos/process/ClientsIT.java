@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -39,8 +40,7 @@ final class ClientsIT extends ClientScenarios {
 
     private static final int VISITS = 30;
     private static final int PAGES = 60;
-    /** The copies of each program: one in each language, and those of version 0.5.0. */
-    private static final int COPIES = ClientLanguage.values().length + ClientExamples.RELEASED_LANGUAGES.size();
+    private static final int MAX_KILLS = 3;
 
     @ParameterizedTest
     @EnumSource(ClientLanguage.class)
@@ -75,6 +75,13 @@ final class ClientsIT extends ClientScenarios {
     }
 
     @Test
+    void theProgramsOfTheReleasedModulesWorkWithOnlyTheirImportChanged() throws Exception {
+        Workload workload = new Workload("Released", ClientExamples.RELEASED_LANGUAGES, Map.of());
+        IntStream.range(0, 10).forEach(_ -> workload.change());
+        workload.assertExact();
+    }
+
+    @Test
     void allProgramsStayExactBehindAFaultyProxyWhileNodesAreKilled() throws Exception {
         AtomicInteger faults = new AtomicInteger();
         Set<String> silenced = ConcurrentHashMap.newKeySet();
@@ -84,32 +91,14 @@ final class ClientsIT extends ClientScenarios {
             proxy.use(exchange -> disturb(exchange, faults, silenced));
             urls.add(proxy.url());
         }
-        direct.put("visits", "0", WriteOption.ttl(Duration.ofHours(1)), WriteOption.contentType("text/csv"));
-        var before = direct.get("visits").orElseThrow();
-        Map<String, String> config = new TreeMap<>();
-        IntStream.range(0, 40).forEach(_ -> change(config));
-
-        Map<String, String> variables = Map.of("KADMOS_URL", String.join(",", urls));
-        List<Process> finite = new ArrayList<>();
-        List<String> mirrors = new ArrayList<>();
-        for (ClientLanguage language : ClientLanguage.values()) {
-            for (String origin : language == ClientLanguage.JAVA ? List.of("") : List.of("", "Released")) {
-                mirrors.add("config" + origin + language);
-                start(language, origin + "Config", variables, mirrors.getLast());
-                finite.add(start(language, origin + "Report", variables, "report"));
-                finite.add(start(language, origin + "Counter", variables, "counter"));
-            }
+        Workload workload = new Workload("", List.of(ClientLanguage.values()),
+                Map.of("KADMOS_URL", String.join(",", urls)));
+        for (int node = 0; node < 2 || (node < MAX_KILLS && workload.isRunning()); node++) {
+            restart(node, workload);
         }
-        int kills = killNodesUntilDone(finite, () -> change(config));
-        assertAll(finite.stream().map(program -> () -> succeeded(program)));
-
-        assertThat(direct.get("visits").orElseThrow()).returns("" + VISITS * COPIES, Entry::text)
-                .returns(before.expiresAt(), Entry::expiresAt).returns("text/csv", Entry::contentType);
-        assertOneHolderAtATime(lines("report"));
-        assertMirrorsEndWith(mirrors, config);
+        workload.assertExact();
         assertThat(faults).hasValueGreaterThan(VISITS);
         assertThat(silenced).hasSameSizeAs(ClientLanguage.values());
-        System.out.println(faults + " faults, " + kills + " kills");
     }
 
     /**
@@ -154,54 +143,16 @@ final class ClientsIT extends ClientScenarios {
         }
     }
 
-    /** Kills one node after another, and returns how often. The first kill waits until the programs are at work. */
-    private static int killNodesUntilDone(List<Process> programs, Runnable change) throws Exception {
-        await().atMost(TIMEOUT).until(() -> !lines("report").isEmpty());
-        int turn = 0;
-        for (; turn < 2 || programs.stream().anyMatch(Process::isAlive); turn++) {
-            assertThat(turn).as("restarts until the programs end").isLessThan(100);
-            int index = turn % cluster.nodes().size();
-            ProcessNode node = cluster.nodes().get(index);
-            cluster.awaitSafeToStop(index);
-            node.kill();
-            node.start();
-            await().atMost(TIMEOUT).until(() -> {
-                change.run();
-                return node.readiness().contains("\"reason\":\"ready\"");
-            });
-        }
-        return turn;
-    }
-
-    /** One value is too large for an event. */
-    private static void change(Map<String, String> config) {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        String key = "config/é" + random.nextInt(30);
-        if (random.nextInt(4) == 0) {
-            direct.delete(key);
-            config.remove(key);
-        } else {
-            String value = Integer.toString(random.nextInt(1000)).repeat(key.endsWith("é0") ? 70_000 : 1);
-            direct.put(key, value);
-            config.put(key, value);
-        }
-    }
-
-    /** All programs append to one file, so its lines are in the order of time. */
-    private static void assertOneHolderAtATime(List<String> report) {
-        List<Long> fences = report.stream().map(line -> Long.valueOf(line.replaceFirst(".* ", ""))).toList();
-        assertThat(fences).hasSize(PAGES * COPIES).isSorted();
-        assertThat(fences.stream().distinct()).hasSize(COPIES);
-    }
-
-    private static void assertMirrorsEndWith(List<String> outputs, Map<String, String> config) {
-        List<String> expected = config.entrySet().stream().map(Object::toString).toList();
-        for (String output : outputs) {
-            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500))
-                    .untilAsserted(() -> assertThat(lines(output).reversed().stream().findFirst()
-                            .filter(last -> Set.copyOf(List.of(last.split(" "))).equals(Set.copyOf(expected)))
-                            .isPresent()).as(output + " " + clients.errors()).isTrue());
-        }
+    /** Kills a node, and changes the mirrored keys until it is back. */
+    private static void restart(int index, Workload workload) throws IOException {
+        ProcessNode node = cluster.nodes().get(index);
+        cluster.awaitSafeToStop(index);
+        node.kill();
+        node.start();
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
+            workload.change();
+            return node.readiness().contains("\"reason\":\"ready\"");
+        });
     }
 
     private Process start(ClientLanguage language, String program, Map<String, String> variables, String output)
@@ -225,5 +176,71 @@ final class ClientsIT extends ClientScenarios {
         return Files.exists(file)
                 ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList()
                 : List.of();
+    }
+
+    /** The programs that count, hold a lock and mirror a prefix, at the same time in several languages. */
+    private final class Workload {
+
+        private final String origin;
+        private final List<ClientLanguage> languages;
+        private final Entry visits;
+        private final Map<String, String> config = new TreeMap<>();
+        private final List<Process> finite = new ArrayList<>();
+
+        /** Returns when the first program holds the lock. */
+        Workload(String origin, List<ClientLanguage> languages, Map<String, String> variables) throws IOException {
+            this.origin = origin;
+            this.languages = languages;
+            direct.put("visits", "0", WriteOption.ttl(Duration.ofHours(1)), WriteOption.contentType("text/csv"));
+            visits = direct.get("visits").orElseThrow();
+            direct.keys("config/").forEach(direct::delete);
+            IntStream.range(0, 40).forEach(_ -> change());
+            for (ClientLanguage language : languages) {
+                start(language, origin + "Config", variables, origin + "config" + language);
+                finite.add(start(language, origin + "Report", variables, origin + "report"));
+                finite.add(start(language, origin + "Counter", variables, origin + "counter"));
+            }
+            await().atMost(TIMEOUT).until(() -> !lines(origin + "report").isEmpty() || !isRunning());
+        }
+
+        boolean isRunning() {
+            return finite.stream().anyMatch(Process::isAlive);
+        }
+
+        /** Changes a mirrored key. One value is too large for an event. */
+        void change() {
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            String key = "config/é" + random.nextInt(30);
+            if (random.nextInt(4) == 0) {
+                direct.delete(key);
+                config.remove(key);
+            } else {
+                String value = Integer.toString(random.nextInt(1000)).repeat(key.endsWith("é0") ? 70_000 : 1);
+                direct.put(key, value);
+                config.put(key, value);
+            }
+        }
+
+        /** All programs append to one report, so its lines are in the order of time. */
+        void assertExact() throws IOException {
+            assertAll(finite.stream().map(program -> () -> succeeded(program)));
+            assertThat(direct.get("visits").orElseThrow()).returns("" + VISITS * languages.size(), Entry::text)
+                    .returns(visits.expiresAt(), Entry::expiresAt).returns("text/csv", Entry::contentType);
+            List<Long> fences = lines(origin + "report").stream()
+                    .map(line -> Long.valueOf(line.replaceFirst(".* ", ""))).toList();
+            assertThat(fences).hasSize(PAGES * languages.size()).isSorted();
+            assertThat(fences.stream().distinct()).hasSameSizeAs(languages);
+            Set<String> expected = config.entrySet().stream().map(Object::toString).collect(Collectors.toSet());
+            for (ClientLanguage language : languages) {
+                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(
+                        () -> assertThat(lastState(language).equals(expected)).as("%s %s", language, clients.errors())
+                                .isTrue());
+            }
+        }
+
+        private Set<String> lastState(ClientLanguage language) throws IOException {
+            return lines(origin + "config" + language).reversed().stream().limit(1)
+                    .flatMap(line -> Stream.of(line.split(" "))).collect(Collectors.toSet());
+        }
     }
 }

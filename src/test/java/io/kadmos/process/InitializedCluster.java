@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -95,7 +96,11 @@ final class InitializedCluster implements AutoCloseable {
 
     /** A proxy that takes plain HTTP, so that its script can read the requests. */
     FaultyProxy proxy(int node) throws IOException {
-        return new FaultyProxy(() -> tls.getSocketFactory().createSocket(url(node).getHost(), url(node).getPort()));
+        return new FaultyProxy(() -> {
+            Socket socket = tls.getSocketFactory().createSocket(url(node).getHost(), url(node).getPort());
+            socket.setTcpNoDelay(true);
+            return socket;
+        });
     }
 
     /** Waits until every slot keeps its majority without the node. */
