@@ -25,13 +25,14 @@ final class EventSourceIT {
             const shown = [];
             const show = entry => shown.push(entry.key);
             const listAgain = () => shown.push('list');
-            %s
+            EXAMPLE
             </script>""";
 
     @Test
     void theExampleMissesNoWriteWhenAProxyHasRespondedWithAnError() throws Exception {
-        String page = PAGE.formatted(ManualPage.blocks(Files.readString(Path.of("docs/reference/http.md")), "js")
-                .stream().filter(block -> block.contains("new EventSource")).findFirst().orElseThrow());
+        String example = ManualPage.blocks(Files.readString(Path.of("docs/reference/http.md")), "js").stream()
+                .filter(block -> block.contains("new EventSource")).findFirst().orElseThrow();
+        String page = PAGE.replace("EXAMPLE", example);
         AtomicBoolean isDown = new AtomicBoolean();
         try (Browser browser = Browser.start();
                 RunningGateway gateway = RunningGateway.start(ProcessCluster.LONG_DEADLINE);

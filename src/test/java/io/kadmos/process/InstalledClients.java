@@ -32,7 +32,7 @@ final class InstalledClients {
             import java.nio.file.*;
             import java.time.Duration;
             import java.util.List;
-            public class %s { public static void main(String[] arguments) throws Exception { %s } }
+            public class NAME { public static void main(String[] arguments) throws Exception { BODY } }
             """;
     /** Maven writes to a repository of the test, and pip takes the build backend from the Python installation. */
     private static final String PREPARATION = """
@@ -71,7 +71,7 @@ final class InstalledClients {
             case PYTHON -> Files.writeString(directory.resolve(name + ".py"), source);
             case JAVASCRIPT -> Files.writeString(directory.resolve(name + ".mjs"), source);
             case JAVA -> Files.writeString(directory.resolve("src/main/java/" + name + ".java"),
-                    source.startsWith("import ") ? source : MAIN_CLASS.formatted(name, source));
+                    source.startsWith("import ") ? source : MAIN_CLASS.replace("NAME", name).replace("BODY", source));
         }
     }
 
