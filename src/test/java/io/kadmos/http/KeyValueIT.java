@@ -61,6 +61,16 @@ final class KeyValueIT {
     }
 
     @Test
+    void reportsTheContentEncodingInAnotherHeaderWithKeepEncoded() {
+        gateway.put("/kv/kept-encoded", "x", "Content-Encoding: gzip");
+        for (String method : new String[]{"GET", "HEAD"}) {
+            HttpResponse<String> read = gateway.send(method, "/kv/kept-encoded?keepEncoded", "");
+            assertThat(header(read, "Kadmos-Content-Encoding")).isEqualTo("gzip");
+            assertThat(read.headers().firstValue("Content-Encoding")).isEmpty();
+        }
+    }
+
+    @Test
     void reportsTheContentEncodingAsItWasStored() {
         String first = header(gateway.put("/kv/encoded", "x", "Content-Encoding: gzip"), "ETag");
         HttpResponse<String> read = gateway.get("/kv/encoded");

@@ -18,7 +18,7 @@ final class OpenApiDocument {
 
     /** Headers that depend on the value. */
     private static final Set<String> SOMETIMES = Set.of("Idempotent-Replayed", "Kadmos-Initial",
-            "Content-Encoding", "Kadmos-Expires-At");
+            "Content-Encoding", "Kadmos-Content-Encoding", "Kadmos-Expires-At");
 
     private final JsonMapper json = new JsonMapper();
     private final JsonNode document;

@@ -16,6 +16,7 @@ import static io.kadmos.http.common.Parameter.ID;
 import static io.kadmos.http.common.Parameter.INCLUDE_CACHES;
 import static io.kadmos.http.common.Parameter.INITIAL;
 import static io.kadmos.http.common.Parameter.INITIAL_TTL;
+import static io.kadmos.http.common.Parameter.KEEP_ENCODED;
 import static io.kadmos.http.common.Parameter.KEY;
 import static io.kadmos.http.common.Parameter.LAST_EVENT_ID;
 import static io.kadmos.http.common.Parameter.LEASE;
@@ -64,7 +65,7 @@ public enum Endpoint {
     WATCH_KEY("GET", "/kv/{key}", reads().when(FOLLOW).honours(FOLLOW, VALUES, RESET, SINCE, LAST_EVENT_ID)
             .gained(INITIAL).refuses(CONSISTENCY)),
     /** A read or a long poll. It ignores "ttl", so that one URL serves to write a key and to read it. */
-    READ("GET", "/kv/{key}", reads().honours(CONSISTENCY, WAIT, FOLLOW).ignores(TTL)),
+    READ("GET", "/kv/{key}", reads().honours(CONSISTENCY, WAIT, FOLLOW).gained(KEEP_ENCODED).ignores(TTL)),
     /** A write of a value. */
     PUT("PUT", "/kv/{key}", writes().honours(TTL).gained(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** A POST with a function. */

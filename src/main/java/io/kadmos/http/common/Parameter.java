@@ -61,6 +61,8 @@ public enum Parameter {
     BEFORE("before", Role.HARMLESS),
     /** {@code ?initial}. */
     INITIAL("initial", Role.HARMLESS),
+    /** {@code ?keepEncoded}. */
+    KEEP_ENCODED("keepEncoded", Role.HARMLESS),
     /** {@code ?reset}. */
     RESET("reset", Role.HARMLESS),
     /** {@code ?lastEventId}. */

@@ -24,6 +24,7 @@ public final class ResponseBody {
     private final Representation representation;
     private final HttpServletRequest request;
     private final HttpServletResponse response;
+    private final String encodingHeader;
     private boolean hasBegun;
 
     /** Passes a range of a value to a sink. */
@@ -38,6 +39,12 @@ public final class ResponseBody {
     }
 
     public ResponseBody(Body body, HttpServletRequest request, HttpServletResponse response) {
+        this(body, request, response, false);
+    }
+
+    /** @param keepsEncoded whether to report the content encoding in a header that makes no client decode the body */
+    ResponseBody(Body body, HttpServletRequest request, HttpServletResponse response, boolean keepsEncoded) {
+        this.encodingHeader = keepsEncoded ? "Kadmos-Content-Encoding" : "Content-Encoding";
         this.body = body;
         this.representation = Representation.of(body);
         this.request = request;
@@ -83,7 +90,7 @@ public final class ResponseBody {
         }
         ServedConnection.setExactContentType(request, representation.contentType());
         if (!representation.contentEncoding().isEmpty()) {
-            response.setHeader("Content-Encoding", representation.contentEncoding());
+            response.setHeader(encodingHeader, representation.contentEncoding());
         }
         response.setContentLength(range.end() - range.start());
     }

@@ -17,10 +17,16 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
 /** Writes the response to a GET or HEAD: evaluates preconditions in the order of RFC 9110 §13.2.2, then the range. */
-public record ValueResponse(Value value, HttpServletRequest request, HttpServletResponse response, Instant now) {
+public record ValueResponse(Value value, HttpServletRequest request, HttpServletResponse response, Instant now,
+        boolean keepsEncoded) {
 
     /** A write gets its version when it starts, and is acknowledged within the request deadline: 2 s by default. */
     private static final Duration WRITE_TIME = Duration.ofSeconds(2);
+
+    /** A response that has the value's content encoding in {@code Content-Encoding}. */
+    public ValueResponse(Value value, HttpServletRequest request, HttpServletResponse response, Instant now) {
+        this(value, request, response, now, false);
+    }
 
     /** Writes the status, the headers and the value. @throws Problem if a condition is false */
     public void write(Conditions conditions, ResponseBody.Downloads downloads) throws IOException {
@@ -86,7 +92,7 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
     }
 
     private void writeBytes(ResponseBody.Downloads downloads) throws IOException {
-        ResponseBody body = new ResponseBody(value.body(), request, response);
+        ResponseBody body = new ResponseBody(value.body(), request, response, keepsEncoded);
         Optional<ByteRange> range = range(body.length());
         response.setHeader("Accept-Ranges", "bytes");
         response.setHeader("X-Content-Type-Options", "nosniff");

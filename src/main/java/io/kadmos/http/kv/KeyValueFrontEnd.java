@@ -101,6 +101,7 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
     private void read(Exchange exchange, Key key) throws IOException {
         Query query = new Query(exchange.request().getQueryString());
         Consistency consistency = query.consistency();
+        boolean keepsEncoded = query.flag(Parameter.KEEP_ENCODED);
         Conditions conditions = EntityTags.conditions(exchange.request());
         if (consistency == Consistency.LOCAL) {
             exchange.response().setHeader("Kadmos-Consistency", "local");
@@ -111,8 +112,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
                 ? waits.read(exchange, key, conditions)
                 : service.open(exchange.requester(), key, consistency)) {
             Read.Value value = found.get().orElseThrow(() -> Outcomes.notFound(consistency));
-            new ValueResponse(value, exchange.request(), exchange.response(), Instant.now()).write(conditions,
-                    ResponseBody.Downloads.of(service, exchange.requester(), key));
+            new ValueResponse(value, exchange.request(), exchange.response(), Instant.now(), keepsEncoded)
+                    .write(conditions, ResponseBody.Downloads.of(service, exchange.requester(), key));
         }
     }
 
