@@ -5,6 +5,8 @@ const TOKEN = 'kadmos-token';
 const MAX_SILENCE_MS = 40000;
 /** The root of the API. A proxy may serve the node below a path prefix. */
 export const ROOT = new URL('../..', import.meta.url).pathname.slice(0, -1);
+/** The query of a read. Without it, a browser decodes a value that has a Content-Encoding, or fails to. */
+export const AS_STORED = '?keepEncoded';
 let onRejected = () => {};
 
 /** Sets the callback for a request that is rejected with 401. */

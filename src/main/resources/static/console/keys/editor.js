@@ -5,6 +5,7 @@ import { element } from '../common/dom.js';
 import { formatJson } from '../common/json.js';
 import { advice, plain } from '../common/words.js';
 import { History } from './history.js';
+import { mayStore } from './json-check.js';
 import { absent, read, remove, write } from './stored.js';
 import { Transfer } from './transfer.js';
 import { ValueForm } from './value-form.js';
@@ -88,14 +89,13 @@ export class Editor {
       }
     } catch (problem) {
       if (turn === this.turn) {
-        // A browser also reports a network error if a value does not match its Content-Encoding.
-        this.form.say('bad', `Reading the key failed. ${advice(problem)}${problem.status ? '' : ' Otherwise read the value with curl.'}`);
+        this.form.say('bad', `Reading the key failed. ${advice(problem)}`);
       }
     }
   }
 
   /** Writes the draft if the key has this version, or is absent if that is null. */
-  save(version) {
+  async save(version) {
     const { draft, original } = this.form;
     if (!/^[ -~]*$/.test(draft.type)) {
       this.form.say('bad', 'The content type must consist of printable ASCII characters.');
@@ -105,7 +105,10 @@ export class Editor {
       this.form.say('bad', 'The TTL must be a duration, such as 10m. Otherwise choose “No TTL”.');
       return;
     }
-    this.change(draft.key, () => write(draft, original, version), 'Saved.', theirs => this.showConflict(theirs));
+    if (await mayStore(draft.type, draft.text)) {
+      await this.change(draft.key, () => write(draft, original, version), 'Saved.',
+        theirs => this.showConflict(theirs));
+    }
   }
 
   showConflict(theirs) {

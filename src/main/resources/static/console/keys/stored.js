@@ -1,6 +1,6 @@
 // Reads and writes a value so that an edit changes nothing but what the user has typed.
 
-import { pathOf, readAtMost, send, succeeded } from '../common/api.js';
+import { AS_STORED, pathOf, readAtMost, send, succeeded } from '../common/api.js';
 
 const MAX_LOADED_BYTES = 1024 ** 2;
 const BOM = '\ufeff';
@@ -17,9 +17,23 @@ export function absent(key, history = null) {
  * they cannot, obstacle says why. The text is null if it cannot even be shown.
  */
 export async function read(key) {
-  // A browser requests no compression for a range, so a proxy changes neither the length nor the encoding. The condition
-  // never holds, so the node sends the whole value.
-  const response = await send(pathOf(key), { headers: { Range: 'bytes=0-', 'If-Range': '"none"' } });
+  try {
+    return await request(key, 'GET', contentOf);
+  } catch (problem) {
+    if (problem.status < 500) {
+      throw problem;
+    }
+    // The headers may still be readable, and their version is all that a delete needs.
+    const obstacle = `could not be read (${problem.status ? problem.message : 'the connection was interrupted'})`;
+    return request(key, 'HEAD', () => ({ text: null, obstacle, isUnread: true })).catch(() => Promise.reject(problem));
+  }
+}
+
+async function request(key, method, readContent) {
+  // A browser requests no compression for a range, so a proxy changes neither the length nor the encoding. The
+  // condition never holds, so the node sends the whole value.
+  const headers = { Range: 'bytes=0-', 'If-Range': '"none"' };
+  const response = await send(pathOf(key) + AS_STORED, { method, headers });
   const header = name => response.headers.get(name);
   if (response.status === 404) {
     return absent(key, header('Kadmos-History'));
@@ -29,15 +43,36 @@ export async function read(key) {
     ...absent(key, header('Kadmos-History')),
     version: header('Kadmos-Version'),
     type: header('Content-Type') ?? '',
-    encoding: header('Content-Encoding'),
+    encoding: header('Kadmos-Content-Encoding') ?? header('Content-Encoding'), // a 0.5.0 node sends the latter
     expiresAt: header('Kadmos-Expires-At'),
+    bytes: Number(header('Content-Length')),
   };
-  const { blob, isWhole } = await readAtMost(response, MAX_LOADED_BYTES);
-  const bytes = Number(header('Content-Length') ?? blob.size);
-  return { ...facts, bytes, ...isWhole ? decode(await blob.arrayBuffer(), facts) : { text: null, obstacle: 'is larger than 1 MiB' } };
+  return { ...facts, ...await readContent(response, facts) };
 }
 
-function decode(buffer, { type, encoding }) {
+async function contentOf(response, facts) {
+  const { blob, isWhole } = await readAtMost(response, MAX_LOADED_BYTES);
+  const bytes = facts.bytes || blob.size;
+  if (facts.encoding) {
+    const text = isWhole ? await decompressedText(blob, facts.encoding) : null;
+    return { bytes, text, obstacle: `has the Content-Encoding ${facts.encoding}` };
+  }
+  const content = isWhole ? decode(await blob.arrayBuffer(), facts) : { text: null, obstacle: 'is larger than 1 MiB' };
+  return { bytes, ...content };
+}
+
+/** The text in an encoded value, or null if there is none of at most MAX_LOADED_BYTES. */
+async function decompressedText(encoded, encoding) {
+  try {
+    const stream = encoded.stream().pipeThrough(new DecompressionStream(encoding.toLowerCase()));
+    const { blob, isWhole } = await readAtMost(new Response(stream), MAX_LOADED_BYTES);
+    return isWhole ? textOf(await blob.arrayBuffer()) : null;
+  } catch {
+    return null; // the browser does not know the encoding, or the bytes do not match it
+  }
+}
+
+function decode(buffer, { type }) {
   const stored = textOf(buffer);
   if (stored === null) {
     return { text: null, obstacle: 'is not UTF-8 text' };
@@ -46,7 +81,6 @@ function decode(buffer, { type, encoding }) {
   const lineEnd = stored.match(/\r\n?/)?.[0] ?? '\n';
   const text = stored.slice(bom.length).replace(/\r\n?/g, '\n');
   const [, obstacle = null] = [
-    [encoding, `has the Content-Encoding ${encoding}`],
     [/charset=(?!"?(utf-?8|us-ascii))/i.test(type), 'is not UTF-8 text'],
     [type.endsWith(';kadmos-lock=1'), 'is a lock'],
     [encode(text, { bom, lineEnd }) !== stored, 'has mixed line ends'],

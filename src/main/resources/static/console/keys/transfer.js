@@ -1,6 +1,6 @@
 // Uploads and downloads a file, with a progress bar.
 
-import { pathOf, transfer } from '../common/api.js';
+import { AS_STORED, pathOf, transfer } from '../common/api.js';
 import { element, make } from '../common/dom.js';
 import { plain, sentence, size } from '../common/words.js';
 
@@ -27,7 +27,7 @@ export class Transfer {
 
   /** Saves a value. The generic type makes a browser save the file instead of rendering it in this origin. */
   async download(key) {
-    const blob = await this.run(key, '', {}, 'Downloaded');
+    const blob = await this.run(key, AS_STORED, {}, 'Downloaded');
     if (blob) {
       const href = URL.createObjectURL(new Blob([blob], { type: 'application/octet-stream' }));
       make('a', { href, download: key.split('/').findLast(part => part !== '') ?? 'value' }).click();

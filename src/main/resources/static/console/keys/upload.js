@@ -1,9 +1,10 @@
 // The dialog that uploads a file.
 
-import { pathOf, send } from '../common/api.js';
+import { AS_STORED, pathOf, send } from '../common/api.js';
 import { confirmed } from '../common/confirm.js';
 import { element } from '../common/dom.js';
 import { advice, plain } from '../common/words.js';
+import { mayStoreFile } from './json-check.js';
 import { Transfer } from './transfer.js';
 
 /** @param prefix gives the prefix to propose for the key */
@@ -37,7 +38,10 @@ export function wireUpload(prefix, onUploaded) {
 }
 
 async function upload(uploads, key, file) {
-  const { ok, headers } = await send(pathOf(key), { method: 'HEAD' });
+  if (!await mayStoreFile(file)) {
+    return false;
+  }
+  const { ok, headers } = await send(pathOf(key) + AS_STORED, { method: 'HEAD' });
   if (!ok) {
     return uploads.upload(key, file, null);
   }

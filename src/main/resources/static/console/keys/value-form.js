@@ -24,14 +24,14 @@ export class ValueForm {
     if (stored === null) {
       return;
     }
-    const { key, version, text, obstacle } = stored;
+    const { key, version, text } = stored;
     element('chosen').textContent = key === null ? 'New key' : plain(key);
     element('chosen').classList.toggle('mono', key !== null);
     element('name-field').hidden = key !== null;
     element('place').hidden = key === null || !this.identity.seesCluster;
     element('place').href = `./#${escaped(key ?? '')}`;
     element('facts').replaceChildren(...facts(stored));
-    element('obstacle').textContent = obstacle ? `This value ${obstacle}, so it cannot be edited here. You can download it, or upload a file in its place.` : '';
+    element('obstacle').textContent = stored.obstacle ? explainObstacle(stored) : '';
     element('value').hidden = text === null;
     element('value').value = text ?? '';
     element('type').value = stored.type;
@@ -106,6 +106,13 @@ export class ValueForm {
     element('outcome').className = tone;
     element('outcome').textContent = text;
   }
+}
+
+function explainObstacle({ obstacle, encoding, text }) {
+  return [`This value ${obstacle}, so it cannot be edited here.`,
+    encoding && text !== null && 'It is shown decoded.',
+    `You can download ${encoding ? 'its encoded bytes' : 'it'}, or upload a file in its place.`,
+  ].filter(Boolean).join(' ');
 }
 
 function isText({ text, obstacle }) {

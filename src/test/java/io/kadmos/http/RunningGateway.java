@@ -99,7 +99,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** Sends a body of unknown length, and returns the response body as bytes. */
-    HttpResponse<byte[]> stream(String method, String path, byte[] body, String... headers) {
+    public HttpResponse<byte[]> stream(String method, String path, byte[] body, String... headers) {
         HttpRequest request = builder("local.server.port", path, headers)
                 .method(method, BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body))).build();
         return exchange(request, BodyHandlers.ofByteArray());
