@@ -1,5 +1,6 @@
 // Evaluated in a console page. Returns what makes the page hard to read, in words.
 () => {
+  const GROUPS = '.node, .bit, .key-name, .region-label';
   const faults = [];
   if (document.documentElement.scrollWidth > innerWidth) {
     faults.push('the page is wider than the window');
@@ -7,7 +8,7 @@
   for (const figure of document.querySelectorAll('.figure')) {
     const frame = figure.getBoundingClientRect();
     // A badge and a bit are round, and contain their text. A diamond counts as the circle around it.
-    const labels = [...figure.querySelectorAll('.node, .bit, .diamond, .key-name, :not(.node, .bit, .key-name) > text')].map(label => {
+    const labels = [...figure.querySelectorAll(`${GROUPS}, .diamond, :not(${GROUPS}) > text`)].map(label => {
       const circle = label.querySelector('circle');
       return { name: label.querySelector('text')?.textContent ?? label.textContent, isRound: circle !== null || label.matches('.diamond'), box: (circle ?? label).getBoundingClientRect() };
     });

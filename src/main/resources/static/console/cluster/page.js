@@ -29,7 +29,7 @@ openPage('Cluster', identity => {
   const controls = new DemoControls(() => feed.refreshSoon());
   const feed = new ClusterFeed(({ cluster, nodes, demo }) => {
     element('viewpoint').textContent = `The cluster “${cluster.cluster.name}”, seen from ${cluster.self.name}.`;
-    controls.show(demo);
+    controls.show(demo, cluster.slots.withoutQuorum);
     showHealth(cluster, nodes);
     showNodes(cluster.placement, nodes, controls);
     return loadUsage();

@@ -2,7 +2,7 @@
 
 import { send, succeeded } from './api.js';
 import { element, make, redraw } from './dom.js';
-import { advice, count } from './words.js';
+import { advice, count, listed } from './words.js';
 
 /** The commands for each state of a node's process. */
 const COMMANDS = { starting: ['Stop'], running: ['Stop', 'Drain'], draining: ['Stop'], stopped: ['Start'], drained: ['Start'] };
@@ -13,23 +13,35 @@ export class DemoControls {
     this.onChange = onChange;
     this.demo = null;
     this.isBusy = false;
+    this.slotsWithoutQuorum = 0;
     this.message = ['', 'Add or stop nodes, and watch the data move.'];
   }
 
-  show(demo) {
-    this.demo = demo;
+  show(demo, slotsWithoutQuorum) {
+    Object.assign(this, { demo, slotsWithoutQuorum });
     element('demo').hidden = demo === null;
     if (demo === null) {
       return;
     }
     const { nodes, maxNodes, suggestedNodes } = demo;
     const missing = suggestedNodes - nodes.length;
+    const [tone, text] = this.outage() ?? this.message;
     redraw(element('demo'),
       make('div', { class: 'row' },
         make('strong', { class: 'grow' }, `Demo with ${count(nodes.length, 'node')}`),
         nodes.length < maxNodes && this.button('Add a node', { id: 'add-node', onclick: () => this.add(1) }),
         missing > 1 && this.button(`Grow to ${suggestedNodes}`, { id: 'grow', onclick: () => this.add(missing) })),
-      make('p', { class: this.message[0], role: 'status' }, this.message[1]));
+      make('p', { class: tone, role: 'status' }, text));
+  }
+
+  /** The message while stopped nodes keep slots unavailable. A command's progress or failure comes first. */
+  outage() {
+    const stopped = this.demo.nodes.filter(node => node.state === 'stopped').map(node => node.name);
+    if (this.slotsWithoutQuorum === 0 || stopped.length === 0 || this.isBusy || this.message[0] === 'bad') {
+      return null;
+    }
+    return ['bad', `${count(this.slotsWithoutQuorum, 'slot')} lost the majority of replicas, and cannot be rebuilt `
+      + `without it. Start ${listed(stopped)} again.`];
   }
 
   /** The buttons for one node. */
@@ -52,7 +64,8 @@ export class DemoControls {
 
   command(command, name) {
     const [progress, result] = {
-      Stop: ['Stopping', `Stopped ${name}. The others notice that, wait ${this.demo.replaceAfterSeconds} s, and rebuild its copies.`],
+      Stop: ['Stopping', `Stopped ${name}. The others notice that, wait ${this.demo.replaceAfterSeconds} s, `
+        + 'and rebuild its copies in each slot that still has a majority.'],
       Start: ['Starting', `Started ${name}. Nearby slots move there.`],
       Drain: ['Draining', `${name} hands over its slots, and then leaves.`],
     }[command];
@@ -75,7 +88,7 @@ export class DemoControls {
 
   say(tone, text, isBusy) {
     Object.assign(this, { message: [tone, text], isBusy });
-    this.show(this.demo);
+    this.show(this.demo, this.slotsWithoutQuorum);
     this.onChange();
   }
 }

@@ -7,6 +7,9 @@ import { count, listed, number } from '../common/words.js';
 import { bits } from './bits.js';
 import { bitsOf } from './ids.js';
 
+/** How many colours page.css has for regions. */
+const COLOURS = 5;
+
 export class Buckets {
   name = 'k-buckets';
   isLive = true;
@@ -42,10 +45,15 @@ export class Buckets {
     const contacts = buckets.flatMap(bucket => bucket.contacts);
     const isOwn = ({ prefix }) => bitsOf(self).startsWith(prefix);
     const others = nodes.filter(node => node.id !== self && !isDown(node));
+    const sorted = buckets.toSorted((a, b) => a.prefix.length - b.prefix.length || isOwn(a) - isOwn(b))
+      .map((bucket, index) => ({ ...bucket, label: letter(index), colour: index % COLOURS }));
     const row = bucket => {
       const inside = new Set([...others, ...bucket.contacts].map(node => node.id).filter(id => bitsOf(id).startsWith(bucket.prefix))).size;
       return make('tr', { 'data-key': bucket.prefix },
-        make('th', { scope: 'row' }, make('code', { class: 'bits' }, bucket.prefix ? `${bucket.prefix}…` : 'any'), isOwn(bucket) && make('small', {}, ' own')),
+        make('th', { scope: 'row' },
+          make('span', { class: 'region-label', 'data-colour': bucket.colour }, bucket.label),
+          make('code', { class: 'bits' }, bucket.prefix ? `${bucket.prefix}…` : 'any'),
+          isOwn(bucket) && make('small', {}, ' own')),
         make('td', { class: 'number' }, bucket.prefix ? `1/${number(2 ** bucket.prefix.length)}` : 'all'),
         make('td', { class: 'number' }, `${bucket.contacts.length} of ${inside}`),
         make('td', { title: bucket.replacements.length > 0 && `Replacements: ${listed(bucket.replacements.map(nameOf))}` },
@@ -57,17 +65,23 @@ export class Buckets {
           ` of at most ${state.demo ? `k = ${state.demo.k}` : 'k'} contacts for each part. It therefore knows few of the distant nodes, and all of the near ones: `,
           `${contacts.length} of ${count(Math.max(others.length, contacts.length), 'other node')} in total.`),
         make('table', { id: 'buckets', class: 'buckets' }, tableHead('IDs', ['Share', 'number'], ['Known', 'number'], 'Contacts, distant buckets first'),
-          make('tbody', {}, buckets.toSorted((a, b) => a.prefix.length - b.prefix.length || isOwn(a) - isOwn(b)).map(row))),
-        make('p', { class: 'hint' }, 'Select any node in the circle or the tree to see its buckets.'),
+          make('tbody', {}, sorted.map(row))),
+        make('p', { class: 'hint' }, 'Each letter marks a sector of the circle. ',
+          'Select any node in the circle or the tree to see its buckets.'),
       ],
       scene: {
         key: null,
         focus: self,
         styles: new Map([...contacts.map(contact => [contact.id, 'contact']), [self, 'origin']]),
         links: contacts.map(contact => ({ from: self, to: contact.id, style: 'knows' })),
-        regions: buckets.map(({ prefix }) => ({ prefix, style: 'bucket' })),
+        regions: sorted.map(({ prefix, label, colour }) => ({ prefix, label, colour, style: 'bucket' })),
         captions: { origin: owner.name, contact: 'Contact', knows: 'Keeps as a contact', bucket: 'Range of one bucket', focus: `Bits of ${owner.name}` },
       },
     };
   }
+}
+
+/** A to Z, and then A1, B1 and so on. Numbers would be mistaken for nodes. */
+function letter(index) {
+  return String.fromCharCode(65 + index % 26) + (Math.floor(index / 26) || '');
 }

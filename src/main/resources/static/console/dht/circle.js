@@ -10,6 +10,7 @@ const TURN = 2 * Math.PI;
 const MIN_SIZE = 280;
 const MAX_SIZE = 480;
 const MARGIN = 26;
+const LABEL_RADIUS = 9;
 const MAX_NAME_CHARACTERS = 14;
 
 export function drawCircle(svg, nodes, scene, onChoose) {
@@ -20,10 +21,12 @@ export function drawCircle(svg, nodes, scene, onChoose) {
   const places = place(nodes, scale - radius - 13, radius, new Set(scene.links.flatMap(link => [link.from, link.to])));
   const keyAngle = scene.key && angleOf(scene.key.id);
   const isKeyCentered = scene.links.some(link => link.from === null);
+  const labelled = scene.regions.filter(region => region.label);
   svg.setAttribute('viewBox', `${-size / 2} ${-size / 2} ${size} ${size}`);
   redraw(svg,
     shape('g', {}, scene.regions.map(region => sector(region, scale))),
-    shape('g', {}, shape('circle', { class: 'scale', r: scale }), ['00', '01', '10', '11'].map(prefix => tick(prefix, scale))),
+    shape('g', {}, shape('circle', { class: 'scale', r: scale }),
+      labelled.length > 0 ? regionLabels(labelled, scale) : ['00', '01', '10', '11'].map(each => tick(each, scale))),
     shape('g', {}, nodes.map(node => leader(node, places.get(node.id), scale))),
     shape('g', {}, isKeyCentered && shape('path', { class: 'ray', 'data-mark': 'ray', d: `M0,0L${point(keyAngle, scale)}` })),
     shape('g', {}, scene.links.filter(link => places.has(link.to) && (link.from === null || places.has(link.from)))
@@ -82,10 +85,26 @@ function leader(node, centre, scale) {
   return shape('path', { 'data-key': node.id, 'data-mark': 'leader', class: 'leader', d: `M${point(angle, scale)}L${point(angle, scale - 5)}L${centre}` });
 }
 
-function sector({ prefix, style }, scale) {
+/** Labels the middle of each region from outside the circle, where even a narrow region has room. */
+function regionLabels(regions, scale) {
+  const distance = scale + MARGIN - LABEL_RADIUS - 1;
+  const sorted = regions.toSorted((a, b) => a.prefix < b.prefix ? -1 : 1);
+  const middles = sorted.map(({ prefix }) => angleOf(idOf(`${prefix}1`)));
+  const angles = spread(middles, 2 * Math.asin((LABEL_RADIUS + 1) / distance));
+  return sorted.map(({ label, colour }, index) => {
+    const centre = point(angles[index], distance);
+    return shape('g', { class: 'region-label', 'data-key': label, 'data-colour': colour },
+      shape('path', { d: `M${point(middles[index], scale)}L${centre}` }),
+      shape('circle', { r: LABEL_RADIUS, transform: at(...centre) }),
+      shape('text', { transform: at(...centre) }, label));
+  });
+}
+
+function sector({ prefix, style, colour }, scale) {
   const start = angleOf(idOf(prefix)), end = start + TURN / 2 ** prefix.length;
   const arc = to => `A${scale},${scale} 0 0 1 ${point(to, scale)}`;
-  return shape('path', { class: `region ${style}`, 'data-mark': style, d: `M${prefix ? '0,0L' : ''}${point(start, scale)}${arc((start + end) / 2)}${arc(end)}Z` });
+  return shape('path', { class: `region ${style}`, 'data-mark': style, 'data-colour': colour,
+    d: `M${prefix ? '0,0L' : ''}${point(start, scale)}${arc((start + end) / 2)}${arc(end)}Z` });
 }
 
 /** An arrow between two badges bends towards the centre. An arrow from the key is straight. */

@@ -5,7 +5,7 @@
 //   focus    the ID whose branch the tree highlights
 //   styles   the style of each node that has a part in the topic, by ID
 //   links    arrows, each with from, to and style; from is a node's ID, or null for the key
-//   regions  ranges of IDs, each with a prefix of bits and a style
+//   regions  ranges of IDs, each with a prefix of bits and a style, and optionally a label and the number of a colour
 //   captions what the scene's own styles mean
 
 import { make, redraw, shape } from '../common/dom.js';

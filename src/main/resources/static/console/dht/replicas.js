@@ -32,10 +32,13 @@ export class Replicas {
     const passed = ranked.slice(0, last + 1).filter(node => !memberOf(node));
     const styles = new Map([...passed.map(node => [node.id, 'skipped']), ...members.map(each => [each.id, 'replica'])]);
     const shared = Math.min(...members.map(each => sharedBits(each.id, id)));
+    const down = members.map(nodeOf).filter(isDown);
+    const isMajorityLost = members.length > 0 && 2 * down.length >= members.length;
     const role = node => memberOf(node) ? replicaRole(node, memberOf(node)) : make('span', { class: styles.has(node.id) ? 'warn' : 'muted' }, styles.has(node.id) ? 'Skipped' : 'Farther');
     return {
       panel: [
         make('h2', {}, members.length > 0 ? `The key belongs on ${listed(ranked.filter(memberOf).map(nameOf))}` : 'The key has no replicas yet'),
+        isMajorityLost && lostMajority(down, members.length),
         make('p', {}, 'The distance between two IDs is their ', make('strong', {}, 'XOR'), ', read as a number. Equal bits give 0, so the more ', make('mark', {}, 'leading bits'),
           ` a node shares with the key, the nearer it is. In a tie, the rest of the XOR decides.`,
           ` The nearest ${count(cluster.replicationFactor, 'node')} store the key${passed.length > 0 ? ', unless one must be skipped' : ''}.`),
@@ -44,7 +47,8 @@ export class Replicas {
           passed.map(node => make('li', { class: 'skip-reason' }, reasonFor(node, skipOf(node), members.find(each => sharedBits(each.id, node.id) >= slotBits), slotBits))),
           this.moves.map(move => make('li', { class: 'move' }, `${nameOf(move.to)} has just replaced ${nameOf(move.from)} as a replica.`))),
         make('p', { class: 'hint' }, `Keys with the same first ${slotBits} bits form a slot, and move together. `,
-          nodes.some(node => node.control) && 'Stop or drain a replica, and watch the next nearest node take over.'),
+          !isMajorityLost && nodes.some(node => node.control)
+            && 'Stop or drain a replica, and watch the next nearest node take over.'),
       ],
       scene: {
         focus: id,
@@ -86,6 +90,16 @@ export class Replicas {
       ...came.slice(0, left.length).map((to, index) => ({ from: left[index], to, until: Date.now() + MOVE_SHOWN_MS }))];
     this.previous = placement;
   }
+}
+
+function lostMajority(down, replicas) {
+  const needed = Math.floor(replicas / 2) + 1, up = replicas - down.length;
+  return make('p', { id: 'majority', class: 'notice bad', role: 'status', 'data-key': 'majority' },
+    make('strong', {}, 'This key has lost its majority. '),
+    `Without ${listed(down.map(nameOf))}, it has ${up} of ${count(replicas, 'replica')}, but reads and writes `,
+    `need ${needed}, so they get 503. No other node can replace a replica either, because a minority may have missed `,
+    `the latest write. The key is available again when ${count(needed - up, 'replica')} `,
+    `${needed - up === 1 ? 'returns with its' : 'return with their'} data.`);
 }
 
 function replicaRole(node, { version }) {

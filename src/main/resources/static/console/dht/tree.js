@@ -97,12 +97,13 @@ function branches(tree, frame, focus) {
   });
 }
 
-function band({ prefix, style }, leaves, { along, down, xy, bars, lastLevel }) {
+function band({ prefix, style, colour }, leaves, { along, down, xy, bars, lastLevel }) {
   const isInside = leaf => bitsOf(leaf.id).startsWith(prefix);
   const first = leaves.findIndex(isInside), top = down(Math.min(prefix.length, lastLevel + 1)) - 7;
   const [x, y] = xy(along(first - 0.5) + 1, top);
   const [width, height] = xy(along(leaves.findLastIndex(isInside)) - along(first - 1) - 2, bars - 1 - top);
-  return first >= 0 && shape('rect', { class: `region ${style}`, 'data-mark': style, x, y, width, height, rx: 6 });
+  return first >= 0 && shape('rect',
+    { class: `region ${style}`, 'data-mark': style, 'data-colour': colour, x, y, width, height, rx: 6 });
 }
 
 function slots(node, index, { along, xy, bars, pitch }, most) {

@@ -2,6 +2,7 @@ package io.kadmos.process;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -210,6 +211,48 @@ final class ConsoleIT {
 
     @Test
     @Order(8)
+    void labelsEachBucketAlikeInTheCircleAndTheTable() {
+        page.navigate(console + "?topic=buckets");
+        assertThat(page.locator("#buckets")).isVisible();
+        assertThat(page.locator("#circle .region-label").first()).isVisible();
+        List<String> labels = page.locator("#buckets .region-label").allTextContents();
+        assertThat(labels).startsWith("A").doesNotHaveDuplicates().hasSize(page.locator("#circle .region").count());
+        assertThat(page.locator("#circle .region-label text").allTextContents())
+                .containsExactlyInAnyOrderElementsOf(labels);
+        Browser.assertLegible(page, "console-bucket-labels");
+    }
+
+    @Test
+    @Order(9)
+    void explainsTheLostMajorityWhenTwoReplicasStop() {
+        page.navigate(console + "#" + KEY);
+        assertReplicasAreTheNearest();
+        List<String> names = page.locator("[data-role=replica] button:text('Stop')").all().stream().limit(2)
+                .map(stop -> Objects.requireNonNull(stop.getAttribute("aria-label")).substring("Stop ".length()))
+                .toList();
+        // Both stop within one click, so that a slow browser cannot leave the cluster time to replace the first.
+        page.route("**/stop", route -> {
+            names.forEach(name -> assertThatNoException().isThrownBy(() -> demo.control(1, "/" + name + "/stop")));
+            route.fulfill(new Route.FulfillOptions().setBody(get("/demo").toString()));
+        });
+        page.getByLabel("Stop " + names.getFirst(), new Page.GetByLabelOptions().setExact(true)).click();
+        assertThat(page.locator("#demo p")).containsText("lost the majority");
+        assertThat(page.locator("#demo p")).not().containsText("rebuild its copies");
+        page.reload();
+        Locator notice = page.locator("#majority");
+        assertThat(notice).containsText("1 of 3");
+        names.forEach(name -> assertThat(notice).containsText(name));
+        assertThat(page.locator("#panel")).not().containsText("take over");
+        Browser.assertLegible(page, "console-lost-majority");
+
+        page.locator("[data-role=replica] button:text('Start')").first().click();
+        assertThat(notice).hasCount(0);
+        assertThat(page.locator("#health")).not().hasText("Keys are unavailable");
+        assertThat(page.locator("#demo p")).not().containsText("lost the majority");
+    }
+
+    @Test
+    @Order(10)
     void isRedWhileKeysAreUnavailable() throws Exception {
         demo.close();
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("node-1", "node-2"))) {
