@@ -58,6 +58,10 @@ record QueryCheck(Endpoint endpoint, Query query) {
             return Optional.of("consistency=local is supported only for reading a single key")
                     .filter(_ -> query.consistency() == Consistency.LOCAL);
         }
+        if (parameter == Parameter.BEFORE && endpoint == Endpoint.DAV_WRITE) {
+            return Optional.of("the query parameter \"before\" is not supported on this request; to delete a range,"
+                    + " list its keys and delete them in a batch");
+        }
         return switch (parameter.role()) {
             case HARMLESS -> Optional.empty(); // a near miss, or in a plain POST
             case EFFECT, TARGET -> Optional.of("the query parameter \"" + parameter.text() + "\" is not"
