@@ -43,6 +43,11 @@
             <fileMode>0644</fileMode>
         </file>
         <file>
+            <source>src/dist/README.md</source>
+            <destName>README.md</destName>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
             <source>LICENSE</source>
             <destName>LICENSE</destName>
             <fileMode>0644</fileMode>

@@ -61,7 +61,7 @@ final class ArchiveIT {
                 .map(line -> line.replaceFirst(".* kadmos-[^/]+/", ""))
                 .contains("clients/python/pyproject.toml", "clients/javascript/package.json")
                 .filteredOn(file -> !file.startsWith("clients/"))
-                .containsExactlyInAnyOrder("bin/kadmos", "lib/kadmos.jar", "conf/jvm.options", "LICENSE",
+                .containsExactlyInAnyOrder("bin/kadmos", "lib/kadmos.jar", "conf/jvm.options", "LICENSE", "README.md",
                         "conf/application.example.yml", "systemd/kadmos.service", "THIRD-PARTY-NOTICES.txt",
                         "monitoring/alerts.yml", "monitoring/dashboard.json");
     }
