@@ -14,6 +14,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.mock.env.MockPropertySource;
 
 import io.kadmos.http.RunningGateway;
+import io.kadmos.http.TokenFile;
 import io.kadmos.process.ManualPage;
 
 /** Spring Boot loads settings from a node as docs/clients.md says. */
@@ -24,11 +25,14 @@ final class SpringImportIT {
 
     @Test
     void springImportsAKeyAndFailsWithoutIt(@TempDir Path directory) throws IOException, InterruptedException {
-        try (RunningGateway gateway = RunningGateway.start()) {
-            String address = "127.0.0.1:" + gateway.port("local.server.port");
+        Path tokens = Files.writeString(directory.resolve("tokens.yaml"),
+                "tokens:\n" + TokenFile.token("app", "app/", "read, write"));
+        try (RunningGateway gateway = RunningGateway.start("--kadmos.http.auth.mode=token",
+                "--kadmos.http.auth.tokens-file=" + tokens)) {
+            String address = "app:the-token-of-app@127.0.0.1:" + gateway.port("local.server.port");
             Path file = Files.writeString(directory.resolve("application.properties"),
                     ManualPage.examples(HEADING, "properties", 1).getFirst().replace("localhost:8080", address));
-            assertThatThrownBy(() -> load(file)).hasMessageContaining("app/application.yaml");
+            assertThatThrownBy(() -> load(file)).hasMessageContainingAll("app/application.yaml", "the-token-of-app");
 
             assertThat(new ProcessBuilder("sh", "-c",
                     ManualPage.examples(HEADING, "sh", 1).getFirst().replace("localhost:8080", address)).start()
