@@ -142,6 +142,17 @@ final class CancellationIT extends ClientScenario {
         }
     }
 
+    @Test
+    void mirrorLeavesASilentNodeBeforeTheLimitOfAnIdleStream() throws Exception {
+        proxy.use(Exchange::staySilent);
+        try (KadmosClient two = KadmosClient.connect(proxy.url(),
+                "http://127.0.0.1:" + gateway.port("local.server.port"))) {
+            FutureTask<Mirror> task = new FutureTask<>(() -> two.mirror("silent/"));
+            Thread.ofPlatform().daemon().start(task);
+            assertThat(task.get(55, TimeUnit.SECONDS).isSynced()).isTrue();
+        }
+    }
+
     /** As the command line acquires a lock: without a limit after the wait, and without retries of refusals. */
     @Test
     void anExplicitWaitOutlastsTheRetryTime() {

@@ -47,7 +47,7 @@ public final class ChangeStream {
 
     /** Ends only with a {@link ClientFailure}. Another call continues the stream. */
     public void follow() {
-        nodes.<Boolean>resume(() -> requests.get().slow().header("Last-Event-ID", lastId), response -> {
+        nodes.<Boolean>resume(() -> requests.get().header("Last-Event-ID", lastId), response -> {
             try {
                 throw new EOFException(read(response));
             } finally {
@@ -60,6 +60,7 @@ public final class ChangeStream {
     private String read(Response response) throws IOException {
         listener.check(response);
         BufferedReader lines = response.lines("text/event-stream");
+        response.allowPauses();
         listener.opened(response);
         if (listener.mayBeIdle()) {
             response.progressed();
