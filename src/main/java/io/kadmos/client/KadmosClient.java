@@ -206,13 +206,18 @@ public final class KadmosClient implements AutoCloseable {
      */
     public String update(String key, Function<Optional<String>, String> function) {
         return new String(translating(() -> new Update(nodes, key, Operation.TEXT)
-                .run(current -> Request.utf8(function.apply(current.map(Entry::text))))), StandardCharsets.UTF_8);
+                .run(current -> Request.utf8(result(function.apply(current.map(Entry::text)))))),
+                StandardCharsets.UTF_8);
     }
 
     /** Like {@link #update}, for a binary value. */
     public byte[] updateBytes(String key, Function<Optional<byte[]>, byte[]> function) {
         return translating(() -> new Update(nodes, key, Operation.BINARY)
-                .run(current -> function.apply(current.map(Entry::bytes))));
+                .run(current -> result(function.apply(current.map(Entry::bytes)))));
+    }
+
+    private static <T> T result(@Nullable T value) {
+        return Objects.requireNonNull(value, "the function of an update must return a value");
     }
 
     /**
