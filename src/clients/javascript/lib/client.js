@@ -66,7 +66,11 @@ export class Client {
   /** @type {Api['update']} */
   async update(key, change, ...rest) {
     requireNoOptions(rest);
-    return textOf(key, await update(this.#cluster, key, 'text', change));
+    return textOf(key, await update(this.#cluster, key, 'text', async old => {
+      const value = await change(old);
+      if (typeof value !== 'string') throw invalid('the function of update must return a string; see updateBytes');
+      return value;
+    }));
   }
 
   /** @type {Api['updateBytes']} */

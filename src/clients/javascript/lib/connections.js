@@ -14,6 +14,8 @@ const MAX_IDLE_CONNECTIONS = 16;
 const MAX_IDLE_MILLIS = 30_000;
 const MAX_TIMER_MILLIS = 2 ** 31 - 1;
 const BLOCK_BYTES = 1 << 16;
+/** With TLS 1.3, a node rejects a client's certificate only after the client has sent its request. */
+const CERTIFICATE_REJECTED = /alert .*(certificate|unknown ca)/;
 
 /** The response of a node or a proxy. */
 export class Reply {
@@ -68,7 +70,7 @@ export class Broken extends Error {
     const advice = tlsAdvice(describe(cause), socket);
     super(describe(cause) + (advice ? `; ${advice}` : ''));
     this.hasTlsFailed = advice !== undefined;
-    this.mayHaveArrived = wasConnected && !this.hasTlsFailed;
+    this.mayHaveArrived = wasConnected && !CERTIFICATE_REJECTED.test(describe(cause));
   }
 }
 
@@ -182,7 +184,7 @@ function tlsAdvice(message, socket) {
   if (socket instanceof TLSSocket && socket.authorizationError) {
     return 'KADMOS_CA_FILE or caFile must name the issuer of a valid certificate for this host';
   }
-  if (/alert .*(certificate|unknown ca)/.test(message)) {
+  if (CERTIFICATE_REJECTED.test(message)) {
     return 'KADMOS_CERT_FILE or certFile must name a certificate that the node accepts';
   }
   return /wrong version number|packet length too long/.test(message)

@@ -99,7 +99,14 @@ class Client:
 
     def update(self, key: str, change: Callable[[str | None], str]) -> str:
         """Stores and returns change(old text or None) atomically. After a conflict, the function is called again."""
-        return _keys.update(self._cluster, key, lambda old: change(old.text if old else None)).decode()
+
+        def change_text(old: Entry | None) -> str:
+            new = change(old.text if old else None)
+            if isinstance(new, (bytes, bytearray, memoryview)):
+                raise invalid("the function of update must return a str; use update_bytes for bytes")
+            return new
+
+        return _keys.update(self._cluster, key, change_text).decode()
 
     def update_bytes(self, key: str, change: Callable[[bytes | None], Value]) -> bytes:
         """Like `update`, for bytes."""

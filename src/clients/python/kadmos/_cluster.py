@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 
-from ._connections import BROKEN, Node, Response, tls_advice
+from ._connections import BROKEN, Node, Response, is_certificate_rejected, tls_advice
 from ._deadline import Deadline
 from ._errors import LOG, NODE_TOO_OLD, KadmosError, TimedOutError, failure
 
@@ -146,7 +146,7 @@ class _Call:
                     return response
                 response.body = response.read()
             except BROKEN as error:
-                self.may_be_applied |= request.is_write and tls_advice(error) is None
+                self.may_be_applied |= request.is_write and not is_certificate_rejected(error)
                 raise
             cleanup.pop_all()
         node.keep(connection)

@@ -150,12 +150,17 @@ def tls_context(ca_file: str | None, cert_file: str | None, key_file: str | None
     return context
 
 
+def is_certificate_rejected(error: BaseException) -> bool:
+    """With TLS 1.3, a node rejects a client's certificate only after the client has sent its request."""
+    return bool(re.search("ALERT_.*(CERTIFICATE|UNKNOWN_CA)", str(getattr(error, "reason", ""))))
+
+
 def tls_advice(error: BaseException) -> str | None:
     """What to change if TLS has failed in a way that a retry would not remove."""
     reason = str(getattr(error, "reason", ""))
     if isinstance(error, ssl.SSLCertVerificationError):
         return "KADMOS_CA_FILE or ca_file must name the issuer of a valid certificate for this host"
-    if re.search("ALERT_.*(CERTIFICATE|UNKNOWN_CA)", reason):
+    if is_certificate_rejected(error):
         return "KADMOS_CERT_FILE or cert_file must name a certificate that the node accepts"
     if reason in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE"):
         return "the URL must begin with http:// if the port does not use TLS"

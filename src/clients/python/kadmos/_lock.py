@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 import threading
 import uuid
 from collections.abc import Iterator
@@ -38,6 +39,7 @@ class Lock:
         self._confirmed_at = grant.requested_at
         self._loss: str | None = None
         self._released = threading.Event()
+        self._process = os.getpid()
         self._state = threading.RLock()
 
     def is_held(self) -> bool:
@@ -82,6 +84,8 @@ class Lock:
 
     def _release(self, limit: float) -> None:
         """Raises if the lock was lost, or is left to expire."""
+        if os.getpid() != self._process:
+            return  # a forked child leaves the `with` block too, but the lock is its parent's
         was_held = self.is_held()
         self._released.set()
         seconds = min(max(self._after(3).remaining(), LAST_REQUEST), limit)

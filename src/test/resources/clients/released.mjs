@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { call, lock, mirror, update } from 'kadmos-client';
+import { Client, call, lock, mirror, update } from 'kadmos-client';
 
 const key = 'released/js', read = async () => (await call('GET', key)).text;
 
@@ -18,6 +18,7 @@ await ({
     assert.equal(await read(), '41');
     await update(key, async old => String(BigInt(old) + 1n));
     assert.equal(await read(), '42');
+    await assert.rejects(new Client().update(key, () => Buffer.of(255)), /updateBytes/);
     for (const mistake of [() => {}, old => ({ old }), old => old * undefined]) {
       await assert.rejects(update(key, mistake), /must be/);
     }

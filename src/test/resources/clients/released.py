@@ -1,5 +1,6 @@
 """A program written against the module of version 0.5.0. Its argument selects a part."""
 
+import os
 import sys
 import time
 
@@ -20,6 +21,14 @@ def functions():
     assert kadmos.call("GET", "released/py").body == "Müller".encode()
     assert failure(lambda: kadmos.call("GET", "released/none"), RuntimeError).startswith("404 ")
     failure(lambda: kadmos.call("GET", "released/none", "wait=60", until=time.time() + 1, timeout=1), TimeoutError)
+
+    assert "update_bytes" in failure(lambda: kadmos.Client().update("released/py", lambda old: b"\xff"), RuntimeError)
+    assert kadmos.call("GET", "released/py").body == "Müller".encode()
+    with kadmos.lock("released/py-fork", ttl=600):
+        if os.fork() == 0:
+            sys.exit()
+        os.wait()
+        assert kadmos.call("GET", "released/py-fork").status == 200
 
 
 def certificate():
