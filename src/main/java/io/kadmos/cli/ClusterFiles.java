@@ -8,9 +8,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +31,6 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
     private static final String SECRET = "cluster.secret";
     private static final String SEEDS = "cluster.seeds";
     private static final String SETTINGS = "application.yml";
-    private static final Pattern ZONE = Pattern.compile("(?m)^ +zone: *\"?([\\w.-]+)");
     private static final int SECRET_BYTES = 32;
 
     /** Writes a new cluster. The directory appears only when it is complete. */
@@ -64,19 +65,30 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
         writeDirectory(directory.resolve(host), node -> writeNode(node, host, zones.get(host), List.of()));
     }
 
-    /**
-     * Writes a node anew, like {@link #add} but in its former zone. Returns the new path of its former directory, which
-     * no procedure may install again.
-     */
+    /** These files with the zone and the paths that a node's settings have, unless others are given. */
+    ClusterFiles asFormerly(String host, @Nullable String configDirectory, @Nullable String dataDirectory)
+            throws IOException {
+        Path file = directory.resolve(host).resolve(SETTINGS);
+        String settings = Files.exists(file) ? read(file) : "";
+        Map<String, String> withFormerZone = new HashMap<>(zones);
+        withFormerZone.computeIfAbsent(host, _ -> find(settings, "zone: *\"?([\\w.-]+)"));
+        return new ClusterFiles(directory, layout
+                .with(List.of(), find(settings, "tokens-file: *\"?(/\\S+)/"),
+                        find(settings, "data-dir: *\"?(/[^\\s\"]+)"))
+                .with(List.of(), configDirectory, dataDirectory), withFormerZone);
+    }
+
+    private static @Nullable String find(String settings, String line) {
+        Matcher match = Pattern.compile("(?m)^ +" + line).matcher(settings);
+        return match.find() ? match.group(1) : null;
+    }
+
+    /** Writes a node anew, like {@link #add}. Returns the new path of its former directory, which no procedure uses. */
     Path replace(String host) throws IOException {
         Path current = directory.resolve(host);
-        String formerZone = Files.exists(current.resolve(SETTINGS))
-                ? ZONE.matcher(read(current.resolve(SETTINGS))).results().map(match -> match.group(1)).findFirst()
-                        .orElse(null)
-                : null;
         Path former = directory.resolve(host + ".replaced-" + Instant.now().toEpochMilli());
         writeDirectory(current, node -> {
-            writeNode(node, host, zones.containsKey(host) ? zones.get(host) : formerZone, List.of());
+            writeNode(node, host, zones.get(host), List.of());
             Files.move(current, former);
         });
         return former;

@@ -175,12 +175,13 @@ final class InitCommand implements Action {
             }
         }
         for (String host : hosts) {
+            ClusterFiles own = replaces ? files.asFormerly(host, configDirectory, dataDirectory) : files;
             if (replaces) {
-                terminal.print("Moved the former files to " + directory.resolve(files.replace(host).getFileName()));
+                terminal.print("Moved the former files to " + directory.resolve(own.replace(host).getFileName()));
             } else {
-                files.add(host);
+                own.add(host);
             }
-            reportNode(files, host, terminal);
+            reportNode(own, host, terminal);
         }
         terminal.print("Add the current tokens.yaml of a running node, and any settings that you have changed there.");
     }
@@ -192,7 +193,8 @@ final class InitCommand implements Action {
     }
 
     private void reportNode(ClusterFiles files, String host, Terminal terminal) {
-        terminal.print("Wrote " + directory.resolve(host) + ", for " + files.layout().configDirectory() + " on " + host);
+        terminal.print(
+                "Wrote " + directory.resolve(host) + ", for " + files.layout().configDirectory() + " on " + host);
     }
 
     private void renew(ClusterFiles files, List<String> hosts, Terminal terminal) throws IOException {

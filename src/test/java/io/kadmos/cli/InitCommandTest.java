@@ -54,7 +54,9 @@ final class InitCommandTest {
     @Test
     void replacesANodeWithItsZoneAndPathsButWithoutItsTokens() throws IOException {
         Path cluster = directory.resolve("cluster");
-        assertThat(run(cluster, "a --zone west --config-dir /home/me/etc --data-dir /home/me/data")).isZero();
+        assertThat(run(cluster, "first --config-dir /home/me/etc")).isZero();
+        assertThat(run(cluster, "--add a --zone west --data-dir /home/me/data")).isZero();
+        Files.copy(cluster.resolve("first/tokens.yaml"), cluster.resolve("a/tokens.yaml"));
         String certificate = Files.readString(cluster.resolve("a/tls.pem"));
 
         assertThat(run(cluster, "--replace a")).as("%s", errors).isZero();
