@@ -22,6 +22,7 @@ final class LockedCommand {
 
     private static final int CANNOT_RUN = 127;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final long MAX_COUNTED_NANOS = 250_000_000;
     /** The launcher's copy of the variables that dash drops, as Base64 of entries that end with NUL. */
     private static final String SAVED_VARIABLES = "_KADMOS_SAVED_VARIABLES";
 
@@ -94,9 +95,14 @@ final class LockedCommand {
         return command.onExit().join().exitValue();
     }
 
+    /** Time in which the processes are paused with this one, as after Ctrl-Z, does not count. */
     private void awaitEnd(Duration limit, BooleanSupplier mayWait) {
-        Deadline deadline = Deadline.after(limit);
-        tree.awaitEnd(() -> mayWait.getAsBoolean() && !deadline.hasPassed());
+        Duration left = limit;
+        while (left.isPositive() && mayWait.getAsBoolean() && tree.isAlive()) {
+            long began = System.nanoTime();
+            Nodes.pause(POLL_INTERVAL);
+            left = left.minusNanos(Math.min(System.nanoTime() - began, MAX_COUNTED_NANOS));
+        }
     }
 
     private boolean reportAndCheckLease() {

@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 
 import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Nodes;
@@ -24,7 +23,6 @@ final class ProcessTree {
 
     /** Finding descendants reads the state of every process on the machine. */
     private static final Duration TRACK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration KILL_INTERVAL = Duration.ofMillis(10);
     private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
@@ -61,13 +59,6 @@ final class ProcessTree {
         }
     }
 
-    /** Waits until no process is left, but only while the condition holds. */
-    void awaitEnd(BooleanSupplier mayWait) {
-        while (mayWait.getAsBoolean() && isAlive()) {
-            Nodes.pause(POLL_INTERVAL);
-        }
-    }
-
     /** Sends SIGTERM to all processes, and returns whether there were any. */
     boolean terminate() {
         boolean isAlive = isAlive();
@@ -88,7 +79,7 @@ final class ProcessTree {
     }
 
     /** Finds all processes of the tree, and returns whether any is running. */
-    private boolean isAlive() {
+    boolean isAlive() {
         members.removeIf(process -> !isRunning(process));
         List<ProcessHandle> recent = ProcessHandle.allProcesses()
                 .filter(process -> !process.info().startInstant().orElse(Instant.MAX).isBefore(startedAt))

@@ -104,7 +104,9 @@ final class Watchdog implements AutoCloseable {
                 Deadline grace = Deadline.after(killAt.isPresent() ? Duration.parse(arguments[1]) : Duration.ZERO);
                 Deadline end = killAt.map(grace::orEarlier).orElse(grace);
                 tree.terminate();
-                tree.awaitEnd(() -> !end.hasPassed());
+                while (!end.hasPassed() && tree.isAlive()) {
+                    Thread.sleep(POLL_INTERVAL);
+                }
                 break;
             } else {
                 String[] fields = report.split(" ", 2);

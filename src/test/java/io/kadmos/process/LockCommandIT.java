@@ -137,16 +137,29 @@ final class LockCommandIT {
 
     @Test
     void waitsForTheProcessesThatOutliveTheCommand() throws Exception {
-        Command command = lock("outlived", "--", "bash", "-c", "seq 3 | tee >(sleep 2; cat > copy) > /dev/null");
+        Command command = lock("outlived", "--grace", "5m", "--", "bash", "-c",
+                "seq 3 | tee >(sleep 2; cat > copy) > /dev/null");
         assertThat(command.succeeded() + command.err()).isEmpty();
         assertThat(directory.resolve("copy")).hasContent("1\n2\n3");
+    }
+
+    @Test
+    void aPauseDoesNotUseUpTheGracePeriod() throws Exception {
+        Command command = lock("paused", "--ttl", "1h", "--grace", "6s", "--", "sh", "-c",
+                "(sleep 1; echo started; until [ -e proceed ]; do sleep 0.1; done; sleep 1; echo done) &");
+        await().atMost(TIMEOUT).until(() -> command.out().contains("started"));
+        kill("STOP", -command.process().pid());
+        Thread.sleep(6_000);
+        Files.createFile(directory.resolve("proceed"));
+        kill("CONT", -command.process().pid());
+        assertThat(command.succeeded()).endsWith("done\n");
     }
 
     /** Ctrl-C signals the whole process group, and so do systemd and {@code timeout}. */
     @ParameterizedTest
     @CsvSource({"INT, 130", "TERM, 143", "HUP, 129"})
     void addsNoSignalToOneThatTheCommandHasReceived(String signal, int exitCode) throws Exception {
-        Command command = lock("group-" + signal, "--", "bash", "-c", """
+        Command command = lock("group-" + signal, "--grace", "5m", "--", "bash", "-c", """
                 for name in INT TERM HUP; do trap "echo $name; cleanup=20" $name; done
                 echo started
                 until [ "$cleanup" = 0 ]; do sleep 0.1; cleanup=${cleanup:+$((cleanup - 1))}; done
@@ -183,7 +196,8 @@ final class LockCommandIT {
             List<String> prefix = concat(List.of("prlimit", "--nofile=1000:", "env"), variables);
             String expected = run(concat(prefix, List.of("flock", "file"), program)).succeeded();
             String actual = run(concat(prefix, launcher(), List.of("same", "--"), program)).succeeded();
-            assertThat(actual.split("\0")).filteredOn(entry -> !entry.matches("(?s)(_?KADMOS_(LEASE|FENCE|LOCK)|PWD).*"))
+            assertThat(actual.split("\0"))
+                    .filteredOn(entry -> !entry.matches("(?s)(_?KADMOS_(LEASE|FENCE|LOCK)|PWD).*"))
                     .containsExactlyInAnyOrderElementsOf(
                             Stream.of(expected.split("\0")).filter(entry -> !entry.startsWith("PWD=")).toList());
         }
