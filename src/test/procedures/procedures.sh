@@ -77,21 +77,15 @@ for host in host-{0,1,2}; do
     ssh "root@$host" 'systemctl restart kadmos'
     step_on "$host" restarting-nodes-2
 done
-keyring_hashes() {
-    for node in host-{0,1,2}; do
-        curl -s --cacert kadmos-cluster/ca.crt -H "Authorization: Bearer $KADMOS_TOKEN" \
-            "https://$node:8080/cluster/files" | jq -r .keyringHash
-    done
-}
 has_new_keyrings() {
-    ! keyring_hashes | grep -qxF "$1"
+    holds rotating-the-cluster-secret-2 && [ "$(< "$steps/output")" != "$1" ]
 }
 rotate() {
     local before
-    before=$(keyring_hashes | sort -u)
+    verify rotating-the-cluster-secret-2
+    before=$(< "$steps/output")
     step "rotating-the-cluster-secret-$1"
     eventually has_new_keyrings "$before"
-    verify rotating-the-cluster-secret-2
 }
 write_until_stopped() {
     until [ -e stop ]; do
@@ -108,7 +102,6 @@ rotate 3
 ssh root@host-2 'openssl rand -hex 32 > /etc/kadmos/keyring/stray.key'
 refute rotating-the-cluster-secret-2 'different keyrings'
 ssh root@host-2 'rm /etc/kadmos/keyring/stray.key'
-verify rotating-the-cluster-secret-2
 rotate 4
 rotate 5
 touch stop && wait $writer
@@ -127,6 +120,7 @@ step adding-a-machine-2
 refute adding-a-machine-3 host-1
 install_on host-1
 verify adding-a-machine-3
+verify revoking-access-1
 verify waiting-for-full-replication-1
 verify revoking-access-2
 verify zones-1
@@ -150,7 +144,7 @@ step taking-a-backup-1
 kadmos delete greeting
 stop_node host-1 KILL
 stop_node host-2 KILL
-KADMOS_URL=https://host-0:8080
+export KADMOS_URL=https://host-0:8080
 refute replacing-a-dead-node-1 '^4096$'
 refute recovering-from-quorum-loss-2 '^4096$'
 step recovery-1

@@ -20,31 +20,35 @@ import io.kadmos.format.Json;
  *
  * @param problems tokens files that are not in force, because they ignore revocations
  */
-record FileProblems(List<String> problems, List<String> warnings) {
+record FileProblems(List<String> problems, List<String> warnings, List<String> keyringHashes) {
 
     private static final String TOKENS = "kadmos.http.auth.tokens-file";
     private static final String CERTIFICATE = "server.ssl.bundle";
 
     static FileProblems of(Nodes nodes, ClusterState state) {
-        FileProblems found = new FileProblems(new ArrayList<>(), new ArrayList<>());
-        SortedMap<String, Json> filesByNode = new TreeMap<>();
-        nodes.sendOnceToEach(new Request("GET", "/cluster/files"), response -> found.add(response, filesByNode),
+        FileProblems found = new FileProblems(new ArrayList<>(), new ArrayList<>(), List.of());
+        List<Json> bodies = new ArrayList<>();
+        nodes.sendOnceToEach(new Request("GET", "/cluster/files"), response -> found.add(response, bodies),
                 (url, reason) -> found.warnings.add("cannot check the files of " + url + ": " + reason));
+        SortedMap<String, Json> filesByNode = new TreeMap<>();
+        bodies.stream().filter(body -> body.has("node")).forEach(body -> filesByNode.put(body.text("node"), body));
         found.compare(filesByNode, "tokensHash", "tokens files, so a revoked token may still work. Give all nodes the"
                 + " current file");
         found.compare(filesByNode, "keyringHash", "keyrings. Finish this step of the rotation on all nodes");
-        found.nameUnchecked(filesByNode, state);
-        return new FileProblems(found.problems, found.warnings.stream().distinct().toList());
+        if (bodies.stream().flatMap(body -> body.list("files", Json.class).stream())
+                .anyMatch(file -> file.text("setting").equals(TOKENS))) {
+            found.nameUnchecked(filesByNode, state);
+        }
+        return new FileProblems(found.problems, found.warnings.stream().distinct().toList(),
+                filesByNode.values().stream().map(body -> body.text("keyringHash")).distinct().toList());
     }
 
     /** Versions before 0.5.0 respond with 404, and 0.5.0 sends neither its name nor hashes. */
-    private FileProblems add(Response response, Map<String, Json> filesByNode) throws IOException {
+    private FileProblems add(Response response, List<Json> bodies) throws IOException {
         if (response.status() != 404) {
             Json body = response.jsonWith("files");
             body.list("files", Json.class).forEach(file -> add(response.url(), file));
-            if (body.has("node")) {
-                filesByNode.put(body.text("node"), body);
-            }
+            bodies.add(body);
         }
         return this;
     }
@@ -61,9 +65,10 @@ record FileProblems(List<String> problems, List<String> warnings) {
 
     private void nameUnchecked(Map<String, Json> filesByNode, ClusterState state) {
         List<String> unchecked = state.nodes().stream()
-                .filter(node -> List.of("active", "draining").contains(node.text("state")))
+                .filter(node -> List.of("active", "draining", "joining").contains(node.text("state"))
+                        || node.number("slots") > 0)
                 .map(node -> node.text("name")).filter(name -> !filesByNode.containsKey(name)).sorted().toList();
-        if (!unchecked.isEmpty() && filesByNode.values().stream().anyMatch(files -> files.has("tokensHash"))) {
+        if (!unchecked.isEmpty()) {
             warnings.add("the tokens files of " + String.join(", ", unchecked) + " were not compared. That needs the"
                     + " URL of each node in KADMOS_URL or --url, and version 0.6.0 or later.");
         }

@@ -39,7 +39,8 @@ final class StatusCommand implements Action {
                 .forEach((allowsFullDisks ? warnings : problems)::add);
         if (options.isJson) {
             terminal.print(new Json().put("healthy", problems.isEmpty()).put("problems", problems)
-                    .put("warnings", warnings).putAll(state.cluster()).put("nodes", state.nodes()).toString());
+                    .put("warnings", warnings).put("keyringHashes", files.keyringHashes())
+                    .putAll(state.cluster()).put("nodes", state.nodes()).toString());
         } else {
             terminal.print("Cluster " + state.cluster().object("cluster").text("name") + " is "
                     + (problems.isEmpty() ? "healthy" : "unhealthy") + ", as seen by " + state.self()
