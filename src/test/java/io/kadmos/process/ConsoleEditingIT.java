@@ -6,41 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import io.kadmos.container.HostNetwork;
-import io.kadmos.http.RunningGateway;
 
 /** Tests in a real browser that the Keys page changes only what its user has seen and meant to change. */
 @ResourceLock(HostNetwork.LOCK)
 @Order(HostNetwork.FIRST_TURN - 1)
 @Tag("long")
-final class ConsoleEditingIT {
+final class ConsoleEditingIT extends ConsoleFixture {
 
     /** An HTML value whose script, if it ran, would write a key as the console does and change the page title. */
     private static final String TRAP = """
@@ -68,28 +57,6 @@ final class ConsoleEditingIT {
               }
             }
             """;
-
-    @AutoClose
-    private static Browser browser;
-    @AutoClose
-    private static RunningGateway gateway;
-    private Page page;
-
-    @BeforeAll
-    static void start() {
-        browser = Browser.start();
-        gateway = RunningGateway.start("--server.address=127.0.0.1", "--kadmos.http.request-deadline=20s");
-    }
-
-    @BeforeEach
-    void openPage() {
-        page = browser.open(1360, 900, ColorScheme.LIGHT);
-    }
-
-    @AfterEach
-    void closePage() {
-        page.close();
-    }
 
     @Test
     void anEditKeepsTheTypeTheExpiryTheByteOrderMarkAndTheLineEnds() {
@@ -144,84 +111,6 @@ final class ConsoleEditingIT {
         assertThat(page.locator("#obstacle")).containsText("cannot be edited");
         assertThat(page.locator("#value")).not().isEditable();
         assertThat(page.locator("#save")).isHidden();
-    }
-
-    @Test
-    void showsAGzipValueDecodedAndDownloadsItAsStored() throws IOException {
-        byte[] stored = gzip("{\"compressed\":true}");
-        openEncoded("gzip", stored);
-        assertThat(page.locator("#value")).hasValue("{\"compressed\":true}");
-        assertThat(page.locator("#value")).not().isEditable();
-        Browser.assertLegible(page, "console-gzip");
-        downloadAndDelete("encoded", stored);
-
-        stored = gzip("x".repeat(2 << 20));
-        openEncoded("gzip", stored);
-        assertThat(page.locator("#value")).isHidden();
-        downloadAndDelete("encoded", stored);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"gzip, 100", "'deflate, br', 100", "zstd, 2000000"})
-    void downloadsAndDeletesAValueThatDoesNotMatchItsEncoding(String encoding, int length) {
-        byte[] stored = new byte[length];
-        new Random(1).nextBytes(stored);
-        openEncoded(encoding, stored);
-        assertThat(page.locator("#value")).isHidden();
-        downloadAndDelete("encoded", stored);
-    }
-
-    @Test
-    void offersDownloadAndDeleteWhenOnlyTheHeadersCanBeRead() {
-        gateway.put("/kv/unreadable", "x");
-        page.route("**/kv/unreadable*", route -> route.fulfill(new Route.FulfillOptions().setStatus(503)
-                .setBody("{\"detail\":\"a chunk is missing\"}")), new Page.RouteOptions().setTimes(1));
-        visit("keys.html?key=unreadable");
-        assertThat(page.locator("#obstacle")).containsText("a chunk is missing");
-        assertThat(page.locator("#save")).isHidden();
-        downloadAndDelete("unreadable", new byte[]{'x'});
-    }
-
-    @Test
-    void asksBeforeItStoresInvalidJsonAsJson() {
-        gateway.put("/kv/typed", "{}", "Content-Type: application/ld+JSON; charset=utf-8");
-        visit("keys.html?key=typed");
-        page.locator("#value").fill("{oops");
-        page.locator("#save").click();
-        assertThat(page.locator("#confirm")).containsText("not valid JSON");
-        page.keyboard().press("Escape");
-        assertThat(page.locator("#confirm")).hasCount(0);
-        assertThat(page.locator("#value")).hasValue("{oops");
-        assertThat(gateway.get("/kv/typed").body()).isEqualTo("{}");
-        page.locator("#save").click();
-        Browser.confirm(page);
-        assertThat(page.locator("#outcome")).hasText("Saved.");
-        assertThat(gateway.get("/kv/typed").body()).isEqualTo("{oops");
-
-        page.locator("#upload").click();
-        page.locator("#upload-file").setInputFiles(new FilePayload("a.json", "application/json", new byte[]{'{'}));
-        page.locator("#upload-start").click();
-        assertThat(page.locator("#confirm")).containsText("not valid JSON");
-        assertThat(gateway.get("/kv/a.json").statusCode()).isEqualTo(404);
-        Browser.confirm(page);
-        assertThat(page.locator("#upload-state p")).containsText("Uploaded");
-    }
-
-    @Test
-    void listsLongKeyNamesInFull() {
-        gateway.put("/kv/long/invoice-2026-0d5c7e0e-8f0b-4c57-9d3a-52f1b6a7c001.json", "x");
-        gateway.put("/kv/long/" + "n".repeat(200), "x");
-        visit("keys.html#long/");
-        Locator names = page.locator("#list button");
-        assertThat(names).hasCount(2);
-        String isCut = "names => names.some(name => name.scrollWidth > name.clientWidth)";
-        assertThat(names.evaluateAll(isCut)).isEqualTo(false);
-        assertThat(page.locator(".listing").boundingBox().width)
-                .isGreaterThan(1.5 * page.locator(".side").boundingBox().width);
-        Browser.assertLegible(page, "console-long-names");
-        names.first().click();
-        assertThat(page.locator("#value")).hasValue("x");
-        assertThat(names.evaluateAll(isCut)).isEqualTo(false);
     }
 
     @Test
@@ -453,33 +342,6 @@ final class ConsoleEditingIT {
                 .containsText(new String[]{"3.0 GiB", "2.0 MiB", "full 0 B"});
         assertThat(page.locator("#health h2")).hasText("A disk is full");
         Browser.picture(page, "console-full-node");
-    }
-
-    private void visit(String path) {
-        page.navigate("http://127.0.0.1:" + gateway.port("local.server.port") + "/console/" + path);
-    }
-
-    private void openEncoded(String encoding, byte[] stored) {
-        assertThat(gateway.stream("PUT", "/kv/encoded", stored, "Content-Type: application/json",
-                "Content-Encoding: " + encoding).statusCode()).isIn(201, 204);
-        visit("keys.html?key=encoded");
-        assertThat(page.locator("#obstacle")).containsText("Content-Encoding " + encoding);
-    }
-
-    private void downloadAndDelete(String key, byte[] stored) {
-        assertThat(page.waitForDownload(page.locator("#download")::click).path()).hasBinaryContent(stored);
-        page.locator("#delete").click();
-        Browser.confirm(page);
-        assertThat(page.locator("#outcome")).hasText("Deleted.");
-        assertThat(gateway.get("/kv/" + key).statusCode()).isEqualTo(404);
-    }
-
-    private static byte[] gzip(String text) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (OutputStream out = new GZIPOutputStream(bytes)) {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
-        }
-        return bytes.toByteArray();
     }
 
     private void save(String expected) {

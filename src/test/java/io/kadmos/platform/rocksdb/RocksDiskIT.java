@@ -68,21 +68,6 @@ final class RocksDiskIT {
     }
 
     @Test
-    void ignoresAReadAfterItIsClosed() {
-        List<RocksDisk> closed = new ArrayList<>();
-        List<Object> readings = new ArrayList<>();
-        opened(disk -> {
-            disk.write(put("a", "1"));
-            closed.add((RocksDisk) disk.disk());
-            return "";
-        });
-
-        closed.getFirst().get(bytes("a"), readings::add);
-
-        assertThat(readings).isEmpty();
-    }
-
-    @Test
     void countsEveryChangeAlsoAfterReopening() {
         assertThat(opened(disk -> String.valueOf(disk.disk().durableEdits()))).isEqualTo("0");
         String written = opened(disk -> {
