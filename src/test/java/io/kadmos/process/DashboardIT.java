@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Evaluates the dashboard's queries with promtool, for clusters and a Spring application that all have one job name. */
+/** Evaluates the dashboard's queries with promtool, for two clusters and a Spring application with one job name. */
 @Tag("long")
 final class DashboardIT {
 
@@ -96,7 +96,8 @@ final class DashboardIT {
 
     private void evaluate() throws Exception {
         Path file = Files.writeString(directory.resolve("test.yml"), JSON.writeValueAsString(
-                Map.of("tests", List.of(Map.of("interval", "1m", "input_series", series, "promql_expr_test", checks)))));
+                Map.of("tests",
+                        List.of(Map.of("interval", "1m", "input_series", series, "promql_expr_test", checks)))));
         Tool.Result result = Tool.named("promtool").run("test", "rules", file.toString());
         assertThat(result.status()).as(result.output()).isZero();
     }

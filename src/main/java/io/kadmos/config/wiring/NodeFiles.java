@@ -23,7 +23,8 @@ import io.kadmos.http.admin.ReloadedFiles;
 /** The state of the files that this node reloads, and of the certificate of its HTTP port. */
 @Component
 record NodeFiles(ReloadTimer timer, SslBundles bundles, Environment environment, NodeIdentity identity)
-        implements ReloadedFiles {
+        implements
+            ReloadedFiles {
 
     private static final String BUNDLE = "server.ssl.bundle";
     /** As in the alert. A certificate of 90 days is usually renewed earlier, so it causes no warning. */
