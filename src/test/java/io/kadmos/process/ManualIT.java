@@ -64,6 +64,7 @@ final class ManualIT {
                 export SERVER_ADDRESS=127.0.0.1 MANAGEMENT_SERVER_ADDRESS=127.0.0.1 KADMOS_PEER_BINDHOST=127.0.0.1
                 export KADMOS_NODE_STOPDELAY=0s KADMOS_HTTP_REQUESTDEADLINE=30s KADMOS_URL=http://127.0.0.1:8080
                 kadmos() { (java -jar target/kadmos-*.jar "$@"); }
+                export -f java kadmos
                 """);
     }
 
