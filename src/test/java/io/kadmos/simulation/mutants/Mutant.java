@@ -66,6 +66,9 @@ enum Mutant {
             "storage.Row#corrupt"),
     /** An absent key counts as accepted at the lowest possible ballot, in every epoch. */
     ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
+    /** The round of a repair writes nothing if its quorum has no row. */
+    ABSENCE_NOT_WRITTEN(Shape.UNCHOSEN_AT_THE_FAR_MEMBER, "register.coordinator.AbsenceNotWrittenMutant",
+            "register.coordinator.RegisterClient#settle"),
     /** An expired value is accepted again by a write whose condition failed. */
     EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.CONDITION_ON_AN_EXPIRED_VALUE,
             "register.coordinator.write.ExpiredKeptMutant",

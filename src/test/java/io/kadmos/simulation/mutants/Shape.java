@@ -32,6 +32,7 @@ import io.kadmos.simulation.scenarios.PlacementScenarios;
 import io.kadmos.simulation.scenarios.PolicyScenarios;
 import io.kadmos.simulation.scenarios.ReconfigurationScenarios;
 import io.kadmos.simulation.scenarios.RecoveryScenarios;
+import io.kadmos.simulation.scenarios.RepairScenarios;
 import io.kadmos.simulation.scenarios.RetryScenarios;
 import io.kadmos.simulation.scenarios.SnapshotScenarios;
 import io.kadmos.simulation.scenarios.StragglerScenario;
@@ -236,6 +237,8 @@ public enum Shape {
     STRAGGLER_READ(StragglerScenario::readWhereItIs),
     /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
     STRAGGLER_DENIED(StragglerScenario::deniedWhereItIsNot),
+    /** Only a member that is in no quorum of the others holds a record. */
+    UNCHOSEN_AT_THE_FAR_MEMBER(RepairScenarios::unchosenAtTheFarMember),
     /** One member hands over a record from an older epoch that another member lacks. */
     STRAGGLER_HANDED_OVER(Shape::stragglerHandedOver),
     /** A record arrives after its state transfer has finished. */

@@ -197,10 +197,11 @@ final class SlotPull {
     /**
      * Runs an identity round above what this replica has promised. That may lie ahead of the clock of this node, since
      * a row that cannot be read counts as promised up to the ceiling. A round below it would succeed at the other
-     * members and never reach this replica (protocol.md R15).
+     * members and never reach this replica (protocol.md R15). The round writes even if its quorum has no row, because
+     * the source may be in none of this node's quorums.
      */
     private void identityRound(Key key, Ballot promised, Runnable proceed) {
         registers.gateway().clock().observe(promised.hlc());
-        registers.repair(key, CALL, outcome -> proceed.run());
+        registers.settle(key, CALL, outcome -> proceed.run());
     }
 }
