@@ -1,10 +1,12 @@
 package io.kadmos.platform.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
@@ -55,7 +57,8 @@ final class BlobCollectorTest {
         delete(_ -> true);
         collect();
 
-        assertThat(blobBytes()).isZero();
+        awaitBlobBytesBelow(1);
+        store.measure();
         assertThat(store.bytes()).isLessThan(MIB);
     }
 
@@ -64,7 +67,8 @@ final class BlobCollectorTest {
         delete(i -> i % 2 == 0);
         collect();
 
-        assertThat(blobBytes()).isBetween(16L * MIB, 18L * MIB);
+        awaitBlobBytesBelow(18L * MIB);
+        assertThat(blobBytes()).isGreaterThanOrEqualTo(16L * MIB);
         for (int i = 1; i < VALUES; i += 2) {
             assertThat(((Reading.Found) store.read(key(i))).value()).isEqualTo(value(i));
         }
@@ -84,7 +88,8 @@ final class BlobCollectorTest {
         store.blobs().snapshotReleased();
         assertThat(store.blobs().replacedBytes()).isGreaterThanOrEqualTo(8L * MIB);
         collect();
-        assertThat(blobBytes()).isBetween(8L * MIB, 10L * MIB);
+        awaitBlobBytesBelow(10L * MIB);
+        assertThat(blobBytes()).isGreaterThanOrEqualTo(8L * MIB);
     }
 
     @Test
@@ -95,7 +100,7 @@ final class BlobCollectorTest {
 
         isShort = true;
         collect();
-        assertThat(blobBytes()).isLessThan(31L * MIB);
+        awaitBlobBytesBelow(31L * MIB);
     }
 
     @Test
@@ -105,7 +110,7 @@ final class BlobCollectorTest {
         isShort = true;
         collect();
 
-        assertThat(blobBytes()).isLessThan(30L * MIB);
+        awaitBlobBytesBelow(30L * MIB);
         assertThat(moved).isLessThan(12);
         assertThat(store.blobs().reclaimableBytes()).isZero();
     }
@@ -122,11 +127,11 @@ final class BlobCollectorTest {
         delete(i -> i % 4 != 0);
 
         assertThat(collect()).isEqualTo(BlobCollector.Result.STUCK);
-        assertThat(blobBytes()).isLessThan(17L * MIB);
+        awaitBlobBytesBelow(17L * MIB);
 
         store.commit(List.of(List.of(new Edit(key(0), value(0), MIB))));
         assertThat(collect()).isEqualTo(BlobCollector.Result.DONE);
-        assertThat(blobBytes()).isLessThan(9L * MIB);
+        awaitBlobBytesBelow(9L * MIB);
     }
 
     @Test
@@ -137,7 +142,7 @@ final class BlobCollectorTest {
         delete(_ -> true);
         collect();
 
-        assertThat(blobBytes()).isLessThan(2L * MIB);
+        awaitBlobBytesBelow(2L * MIB);
         assertThat(((Reading.Found) store.read(row)).value()).isEqualTo(value(0));
     }
 
@@ -166,6 +171,12 @@ final class BlobCollectorTest {
                 moved++;
             }
         }
+    }
+
+    /** A background job of RocksDB that is still running delays the deletion of the files. */
+    private void awaitBlobBytesBelow(long limit) {
+        await().atMost(Duration.ofSeconds(30)).pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(blobBytes()).isLessThan(limit));
     }
 
     private long blobBytes() throws IOException {
