@@ -79,7 +79,8 @@ final class LockedCommand {
                 Nodes.pause(POLL_INTERVAL);
             }
             awaitEnd(grace, isUndisturbed); // for example, a process substitution that still writes its file
-            if (isSignalled.getAsBoolean() && witness.askWhetherSignalled()) {
+            boolean hasCommandTheSignal = isSignalled.getAsBoolean() && witness.askWhetherSignalled();
+            if (hasCommandTheSignal) {
                 awaitEnd(grace, this::reportAndCheckLease); // many programs skip their cleanup at a second signal
             }
             boolean wereProcessesLeft = tree.terminate();
@@ -87,8 +88,14 @@ final class LockedCommand {
                 terminal.warn("stopping the command, because the lock is lost");
             } else if (wereProcessesLeft && !isSignalled.getAsBoolean()) {
                 terminal.warn("stopping the processes that the command has left behind; --grace gives them more time");
+            } else if (wereProcessesLeft && hasCommandTheSignal) {
+                terminal.warn("stopping the command, which has not ended after the signal; --grace gives it more time");
             }
             awaitEnd(grace, () -> !reportKillTime().hasPassed());
+            if (tree.isAlive()) {
+                tree.kill(); // first, because a write to standard error can block
+                terminal.warn("killed the processes that had not ended after SIGTERM");
+            }
         } finally {
             tree.kill();
         }

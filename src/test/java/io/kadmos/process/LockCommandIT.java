@@ -170,6 +170,16 @@ final class LockCommandIT {
         assertThat(command.out().lines()).containsExactly("started", signal, "cleaned up");
     }
 
+    @Test
+    void reportsACleanupThatOutlastsTheGracePeriod() throws Exception {
+        Command command = lock("slow-cleanup", "--grace", "1s", "--", "bash", "-c",
+                "trap 'sleep 600' INT; echo started; while sleep 0.1; do :; done");
+        await().atMost(TIMEOUT).until(() -> command.out().contains("started"));
+        kill("INT", -command.process().pid());
+        assertThat(command.exitCode()).isEqualTo(130);
+        assertThat(command.err()).contains("--grace");
+    }
+
     /** The first two end the JVM without its shutdown hooks, and the last one pauses it. */
     @ParameterizedTest
     @ValueSource(strings = {"USR1", "KILL", "STOP"})
