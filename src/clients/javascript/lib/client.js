@@ -68,7 +68,7 @@ export class Client {
     requireNoOptions(rest);
     return textOf(key, await update(this.#cluster, key, 'text', async old => {
       const value = await change(old);
-      if (typeof value !== 'string') throw invalid('the function of update must return a string; see updateBytes');
+      if (value instanceof Uint8Array) throw invalid('the function of update must return a string; see updateBytes');
       return value;
     }));
   }

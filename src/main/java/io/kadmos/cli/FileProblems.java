@@ -69,8 +69,8 @@ record FileProblems(List<String> problems, List<String> warnings, List<String> k
                         || node.number("slots") > 0)
                 .map(node -> node.text("name")).filter(name -> !filesByNode.containsKey(name)).sorted().toList();
         if (!unchecked.isEmpty()) {
-            warnings.add("the tokens files of " + String.join(", ", unchecked) + " were not compared. That needs the"
-                    + " URL of each node in KADMOS_URL or --url, and version 0.6.0 or later.");
+            warnings.add("the tokens files of " + String.join(", ", unchecked) + " were not compared. Each node must"
+                    + " respond, run version 0.6.0 or later, and have its URL in KADMOS_URL or --url.");
         }
     }
 

@@ -125,8 +125,8 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     /** Publishes how long the event loop has been busy. The meter does not keep the loop reachable. */
     public <L> void watchEventLoop(L loop, Function<L, Duration> busyTime) {
         FunctionCounter.builder("kadmos.event.loop.busy", loop, each -> busyTime.apply(each).toNanos() / 1e9)
-                .description("Time that the single thread of the node's core has been busy; at a rate near 1, the"
-                        + " node is saturated")
+                .description("Time that the event loop, the single thread that runs the protocol, has been busy; at a"
+                        + " rate near 1, the node is saturated")
                 .baseUnit("seconds").register(registry);
     }
 
