@@ -20,7 +20,7 @@ enum Mutant {
     GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.write.GuardOffMutant",
             "register.coordinator.write.Write#isUntraceable"),
     /** A gateway concludes too early that an ACCEPT can no longer take effect. */
-    LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.coordinator.write.LeftBehindTooEarlyMutant",
+    LEFT_BEHIND_TOO_EARLY(Shape.PREDECESSOR_READ, "register.coordinator.write.LeftBehindTooEarlyMutant",
             "register.coordinator.write.Write#isLeftBehindBy"),
     /** A condition is evaluated against what the key held before the write arrived. */
     SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.write.SeenBeforeMutant",

@@ -48,7 +48,6 @@ class MutantTest {
             case SENT_FORGOTTEN -> 12613530211L;
             case ANY_TRANSITION -> 12621728507L;
             case JOINT_COUNTS_ONCE -> 23792732082L;
-            case LEFT_BEHIND_TOO_EARLY -> 23792733593L;
             default -> 1;
         };
     }

@@ -237,6 +237,8 @@ public enum Shape {
     STRAGGLER_READ(StragglerScenario::readWhereItIs),
     /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
     STRAGGLER_DENIED(StragglerScenario::deniedWhereItIsNot),
+    /** A preempted write reads a chosen record that is older than its own ACCEPT. */
+    PREDECESSOR_READ(rare("a write that may yet be applied counts as not sent", SentCases::readsItsPredecessor)),
     /** Only a member that is in no quorum of the others holds a record. */
     UNCHOSEN_AT_THE_FAR_MEMBER(RepairScenarios::unchosenAtTheFarMember),
     /** One member hands over a record from an older epoch that another member lacks. */

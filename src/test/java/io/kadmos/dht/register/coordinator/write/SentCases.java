@@ -41,6 +41,17 @@ public final class SentCases {
         return sentWrite(seed).map(write -> write.isRefusedBy(Optional.of(version(3))));
     }
 
+    /**
+     * A write has sent an ACCEPT, and then reads the chosen record that the ACCEPT would replace. Returns whether the
+     * write no longer counts as sent, so that it could end as not applied.
+     */
+    public static Optional<Boolean> readsItsPredecessor(long seed) {
+        return sentWrite(seed).map(write -> {
+            write.learnChosen(held(record(1, "there")));
+            return !write.isSent();
+        });
+    }
+
     /** A compare-and-set whose first round has sent an ACCEPT; empty if that round sends none. */
     static Optional<Write> sentWrite(long seed) {
         Conditions ifThere = new Conditions(new Tags.OneOf(Set.of(version(1))), null);
