@@ -16,6 +16,8 @@ public final class OverloadScenarios {
     /** The time after a disturbance by which 99% of the requests must succeed again. */
     private static final int RECOVERY_SECONDS = 15;
     private static final double USUAL_SHARE = 0.6;
+    /** At the usual share, 20 nodes recover from a sudden start even without a limit on retransmissions. */
+    private static final double HIGH_SHARE = 0.75;
     private static final double SHARE_IN_OVERLOAD = 0.7;
     /** The default of {@code kadmos.http.max-in-flight}. */
     private static final int DEFAULT_MAX_IN_FLIGHT = 1_024;
@@ -23,9 +25,13 @@ public final class OverloadScenarios {
 
     private OverloadScenarios() {}
 
-    /** The load of 20 nodes starts at its full rate, when no node has measured a long round trip yet. */
+    /** The load of 20 nodes starts above its usual rate, when no node has measured a long round trip yet. */
     public static Ending suddenStart(long seed) {
-        return recovery(seed, Capacity.OF_20, Disturbance.SUDDEN_START);
+        return ending(() -> {
+            LoadedCluster nodes = Capacity.OF_20.boot(seed);
+            disturb(nodes, Capacity.OF_20, HIGH_SHARE, Disturbance.SUDDEN_START);
+            nodes.finish();
+        });
     }
 
     /** Twenty nodes are four times slower for a while. */
@@ -38,7 +44,7 @@ public final class OverloadScenarios {
         return ending(() -> {
             LoadedCluster nodes = Capacity.OF_5.boot(seed);
             nodes.load().limitRequestsPerNode(DEFAULT_MAX_IN_FLIGHT);
-            double share = disturb(nodes, Capacity.OF_5, Disturbance.THREEFOLD_LOAD);
+            double share = disturb(nodes, Capacity.OF_5, USUAL_SHARE, Disturbance.THREEFOLD_LOAD);
             nodes.require(share >= SHARE_IN_OVERLOAD, "the nodes serve only " + share + " of their capacity");
             nodes.finish();
         });
@@ -67,16 +73,16 @@ public final class OverloadScenarios {
         return ending(() -> {
             LoadedCluster nodes = size.boot(seed);
             for (Disturbance disturbance : disturbances) {
-                disturb(nodes, size, disturbance);
+                disturb(nodes, size, USUAL_SHARE, disturbance);
             }
             nodes.finish();
         });
     }
 
     /** Returns the share of the capacity that was served during the disturbance. */
-    private static double disturb(LoadedCluster nodes, Capacity size, Disturbance disturbance) {
+    private static double disturb(LoadedCluster nodes, Capacity size, double load, Disturbance disturbance) {
         long began = nodes.now();
-        disturbance.apply(nodes, USUAL_SHARE * size.total());
+        disturbance.apply(nodes, load * size.total());
         long ended = nodes.now();
         OptionalInt seconds = nodes.secondsToRecover(RECOVERY_SECONDS);
         nodes.require(seconds.isPresent(), "%d nodes do not recover within %d s after %s".formatted(size.nodes,

@@ -48,7 +48,8 @@ enum Mutant {
     /** A replica acknowledges a write that is not durable yet. */
     RESPONSE_BEFORE_DURABLE(Shape.ORDINARY, "storage.ResponseBeforeDurableMutant", "storage.Rows#store"),
     /** A restart loses promises. */
-    CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeMetadata#promiseCeiling"),
+    CEILING_FORGOTTEN(Shape.PROMISE_LOST_IN_A_RESTART, "storage.CeilingForgottenMutant",
+            "storage.NodeMetadata#promiseCeiling"),
     /** A corrupt row is treated as never written. */
     CORRUPTION_READ_AS_ABSENT(Shape.ROW_CORRUPT, "storage.CorruptionReadAsAbsentMutant", "storage.Row#corrupt"),
     /** A row whose separate value is missing is treated as never written. */

@@ -38,7 +38,6 @@ class MutantTest {
             case READ_WITHOUT_IDENTITY_ROUND -> 34;
             case TRANSFER_FROM_ONE -> 159;
             case FAILED_FROM_PREPARE_ALONE -> 197;
-            case CEILING_FORGOTTEN -> 980;
             case OLDER_EPOCH_READ -> 1524;
             case ABSENT_AT_ZERO -> 2305;
             case SEAL_IGNORED -> 2901;

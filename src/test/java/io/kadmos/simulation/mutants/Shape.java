@@ -277,7 +277,7 @@ public enum Shape {
     DOWNLOAD_BEHIND_BROKEN_LINK(DiskSpaceScenarios::downloadBehindBrokenLink),
     /** A value is corrupt on one member, and another member is lost. */
     CORRUPT_BODY_AND_LOST_MEMBER(DiskSpaceScenarios::corruptBodyAndLostMember),
-    /** The load of 20 nodes starts at its full rate. */
+    /** The load of 20 nodes starts at a high rate. */
     SUDDEN_START(OverloadScenarios::suddenStart),
     /** Twenty nodes under load are four times slower for a while. */
     SLOW_NODES(OverloadScenarios::slowNodes),
