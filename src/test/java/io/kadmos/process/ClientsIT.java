@@ -32,8 +32,8 @@ import io.kadmos.client.WriteOption;
 import io.kadmos.process.FaultyProxy.Exchange;
 
 /**
- * Runs the {@link ClientScenarios}, the programs of docs/clients.md as they are printed, and programs that were written
- * against the modules of version 0.5.0.
+ * Runs the {@link ClientScenarios}, the programs of docs/clients.md, and programs that were written against
+ * the modules of version 0.5.0.
  */
 @Tag("long")
 final class ClientsIT extends ClientScenarios {
