@@ -117,9 +117,10 @@ record ResponseRules(Exchange exchange, Retries retries) {
         };
     }
 
+    /** A resumed move may write only files, if another request takes the marker of its source. */
     private boolean isOfFolder(Request transfer) {
-        return transfer.isDav() && exchange.changes.stream()
-                .anyMatch(each -> each.key().equals(Request.asFolder(transfer.destination())) && each.after() != null);
+        return transfer.isDav() && exchange.changes.stream().anyMatch(
+                each -> each.key().startsWith(Request.asFolder(transfer.destination())) && each.after() != null);
     }
 
     /** Exception: the same bytes leave a write-once key unchanged, unless the value would then not be safe. */
