@@ -117,10 +117,14 @@ record ResponseRules(Exchange exchange, Retries retries) {
         };
     }
 
-    /** A resumed move may write only files, if another request takes the marker of its source. */
+    /** A resumed move may write no marker, and even no file, if a move back takes the marker of its source. */
     private boolean isOfFolder(Request transfer) {
-        return transfer.isDav() && exchange.changes.stream().anyMatch(
-                each -> each.key().startsWith(Request.asFolder(transfer.destination())) && each.after() != null);
+        String from = Request.asFolder(transfer.key());
+        String to = Request.asFolder(transfer.destination());
+        boolean isOnlyFolder = exchange.valuesOf(Request.asFile(transfer.key())).findAny().isEmpty()
+                && !Exchange.inside(exchange.atStart(), from).isEmpty();
+        return transfer.isDav() && (isOnlyFolder
+                || exchange.changes.stream().anyMatch(each -> each.key().startsWith(to) && each.after() != null));
     }
 
     /** Exception: the same bytes leave a write-once key unchanged, unless the value would then not be safe. */
