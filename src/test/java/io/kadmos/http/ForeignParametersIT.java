@@ -31,7 +31,7 @@ final class ForeignParametersIT {
             "PUT /kv/d/k?refresh=true&ttl=5 | ?touch", "PUT /kv/d/k?value=new | body",
             "PUT /kv/d/k?expiration_ttl=60 | ?ttl=", "PUT /dav/d/k?expirationTtl=60 | ?ttl=",
             "POST /kv/d/k?append&expiration=1900000000 | ?ttl=", "PUT /kv/d/k?lease=7 | ?ttl=",
-            "POST /kv/?atomic=true | POST /txn"})
+            "MKCOL /dav/d/s/?cas=7 | If-Match", "POST /kv/?atomic=true | POST /txn"})
     void rejectsAWriteThatWouldIgnoreAParameterAndNamesTheAlternative(String request, String alternative) {
         HttpResponse<String> response = send(request);
         assertThat(response.statusCode()).isEqualTo(400);

@@ -49,7 +49,7 @@ final class ErrorReferenceTest {
 
             ## Failed writes
 
-            The error for a PUT, PATCH, DELETE, COPY, MOVE, LOCK or UNLOCK, for a POST under `/kv/`, or for
+            The error for a PUT, PATCH, DELETE, COPY, MOVE, MKCOL, LOCK or UNLOCK, for a POST under `/kv/`, or for
             a write in a batch, has the fields `outcome` and `retryable`. The exception is a `423` for LOCK
             or UNLOCK, whose body is the lock's value. If a write gets no response, or an error from a
             proxy, treat its outcome as unknown.

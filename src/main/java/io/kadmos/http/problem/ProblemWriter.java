@@ -75,6 +75,7 @@ public final class ProblemWriter {
     private static boolean isWrite(@Nullable String method, @Nullable String path) {
         return "PUT".equals(method) || "DELETE".equals(method) || "PATCH".equals(method) || "LOCK".equals(method)
                 || "UNLOCK".equals(method) || "COPY".equals(method) || "MOVE".equals(method)
+                || "MKCOL".equals(method)
                 || ("POST".equals(method) && path != null && (path.startsWith("/kv/") || path.equals("/txn")));
     }
 }
