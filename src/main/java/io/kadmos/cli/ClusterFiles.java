@@ -83,7 +83,7 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
         return match.find() ? match.group(1) : null;
     }
 
-    /** Writes a node anew, like {@link #add}. Returns the new path of its former directory, which no procedure uses. */
+    /** Rewrites a node, like {@link #add}. Returns the new path of its former directory, which no procedure uses. */
     Path replace(String host) throws IOException {
         Path current = directory.resolve(host);
         Path former = directory.resolve(host + ".replaced-" + Instant.now().toEpochMilli());

@@ -50,7 +50,7 @@ final class InitCommand implements Action {
     boolean adds;
 
     @Option(names = "--replace",
-            description = "Write the directories of dead nodes anew, for the machines that replace them.")
+            description = "Write the directories of dead nodes again, for the machines that replace them.")
     boolean replaces;
 
     @Option(names = "--renew", description = "Issue new certificates for existing nodes.")
