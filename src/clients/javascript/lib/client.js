@@ -67,7 +67,8 @@ export class Client {
   async update(key, change, ...rest) {
     requireNoOptions(rest);
     return textOf(key, await update(this.#cluster, key, 'text', async old => {
-      const value = await change(old);
+      // A caller without a type checker can return bytes.
+      const value = /** @type {Awaited<ReturnType<typeof change>> | Uint8Array} */ (await change(old));
       if (value instanceof Uint8Array) throw invalid('the function of update must return a string; see updateBytes');
       return value;
     }));
