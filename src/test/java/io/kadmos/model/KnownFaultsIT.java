@@ -71,6 +71,15 @@ final class KnownFaultsIT {
     }
 
     @Test
+    void aRetriedDeleteOfTheNewestCopyLeavesTheOlderCopy() throws InterruptedException {
+        Step delete = new Step.Send(Request.of(Kind.DELETE, Request.NEWEST_COPY, null)
+                .with(new Options(Tokens.ADMIN, null, Condition.NONE, "once")));
+        assertThat(run(policy(Mode.HISTORY, 0), put("a/x", 1), put("a/x", 2), put("a/x", 3), delete, delete,
+                copy(Request.NEWEST_COPY, "b/x")).subList(3, 6))
+                .containsExactly("DELETE 204", "DELETE 204", "COPY 201");
+    }
+
+    @Test
     void aLockIsNeverEvicted() throws InterruptedException {
         Options ttl = new Options(Tokens.ADMIN, Duration.ofMinutes(10), Condition.NONE, null);
         assertThat(run(policy(Mode.CACHE, 1_024),

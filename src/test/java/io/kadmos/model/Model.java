@@ -71,7 +71,8 @@ final class Model {
         Request request = leases.aimed(step.request());
         if (request.key().equals(Request.NEWEST_COPY)) {
             var copies = Exchange.inside(keys, PolicyFile.ARCHIVE);
-            request = request.between(copies.isEmpty() ? "h/none" : copies.lastKey(), request.destination());
+            String newest = copies.isEmpty() ? "h/none" : copies.lastKey();
+            request = request.between(retries.pinKey(request, newest), request.destination());
         }
         Exchange exchange = new Exchange(step, request);
         exchange.states.add(keys);

@@ -13,6 +13,13 @@ final class Retries {
     private static final Duration RECOGNIZED = Duration.ofMinutes(10);
 
     private final Map<String, Instant> applied = new HashMap<>();
+    private final Map<String, String> pinnedKeys = new HashMap<>();
+
+    /** Returns the key that the first attempt chose, because a request for another key is no retry. */
+    String pinKey(Request request, String chosen) {
+        String id = request.options().idempotencyKey();
+        return id == null ? chosen : pinnedKeys.computeIfAbsent(id, _ -> chosen);
+    }
 
     void applied(Exchange exchange, Change change) {
         Request request = exchange.request;
