@@ -25,14 +25,26 @@ public final class Entry {
     private final String contentType;
     private final String contentEncoding;
     private final String expiresAt;
+    /** Why a value that is not too large is omitted. */
+    private final @Nullable String readFailure;
 
     private Entry(String key, byte @Nullable [] value, Json fields) {
+        this(key, value, fields, null);
+    }
+
+    private Entry(String key, byte @Nullable [] value, Json fields, @Nullable String readFailure) {
         this.key = key;
         this.value = value;
         this.etag = fields.text("etag");
         this.contentType = fields.text("contentType");
         this.contentEncoding = fields.text("contentEncoding");
         this.expiresAt = fields.text("expiresAt");
+        this.readFailure = readFailure;
+    }
+
+    /** The entry in an event, without the value that could not be read. */
+    static Entry unreadable(String key, Json fields, ClientFailure failure) {
+        return new Entry(key, null, fields, failure.reason());
     }
 
     /** Reads a key. @throws ClientFailure if its value is too large */
@@ -75,7 +87,10 @@ public final class Entry {
         return key;
     }
 
-    /** False if a listing or a mirror has omitted a value of more than 64 MiB, which only a download can read. */
+    /**
+     * False if a listing or a mirror has omitted a value of more than 64 MiB, which only a download can read, or if a
+     * mirror cannot read the value at present.
+     */
     public boolean hasValue() {
         return value != null;
     }
@@ -118,21 +133,22 @@ public final class Entry {
 
     private byte[] value() {
         if (value == null) {
-            throw new KadmosException(tooLarge());
+            throw new KadmosException(omission());
         }
         return value;
     }
 
     Entry requireValue() {
         if (value == null) {
-            throw tooLarge();
+            throw omission();
         }
         return this;
     }
 
-    ClientFailure tooLarge() {
-        return new ClientFailure(
-                "the value of " + key + " must be read with download(), because it has more than 64 MiB");
+    ClientFailure omission() {
+        return new ClientFailure("the value of " + key + (readFailure == null
+                ? " must be read with download(), because it has more than 64 MiB"
+                : " cannot be read: " + readFailure));
     }
 
     boolean hasSameState(Entry other) {
@@ -146,6 +162,6 @@ public final class Entry {
     /** Omits the value, which may be secret. */
     @Override
     public String toString() {
-        return key + " (" + (value == null ? "more than 64 MiB" : value.length + " bytes") + ", ETag " + etag + ")";
+        return key + " (" + (value == null ? "value omitted" : value.length + " bytes") + ", ETag " + etag + ")";
     }
 }

@@ -64,7 +64,7 @@ public final class Mirror implements AutoCloseable {
         }
     }
 
-    /** The entry of a key, whose name includes the prefix. A huge value is {@linkplain Entry#hasValue omitted}. */
+    /** The entry of a key, whose name includes the prefix. Its value may be {@linkplain Entry#hasValue omitted}. */
     public Optional<Entry> get(String key) {
         return Optional.ofNullable(visible.get(key));
     }
@@ -136,6 +136,7 @@ public final class Mirror implements AutoCloseable {
     private final class Changes implements ChangeStream.Listener {
 
         private Map<String, Entry> entries = new ConcurrentHashMap<>();
+        private MirrorReads reads = new MirrorReads(nodes);
         private boolean hasBegun;
         private boolean isComplete;
 
@@ -158,10 +159,14 @@ public final class Mirror implements AutoCloseable {
         public void received(String event, Json data) {
             String key = data.text("key");
             switch (event) {
-                case "put" -> store(key, Entry.of(nodes, key, data).orElse(null));
-                case "delete", "expire" -> store(key, null);
+                case "put" -> store(key, reads.entryOf(key, data).orElse(null));
+                case "delete", "expire" -> {
+                    reads.forget(key);
+                    store(key, null);
+                }
                 case "reset" -> {
                     entries = new ConcurrentHashMap<>();
+                    reads = new MirrorReads(nodes);
                     isComplete = false;
                     isSynced = false;
                 }
@@ -177,6 +182,11 @@ public final class Mirror implements AutoCloseable {
         }
 
         @Override
+        public void advanced() {
+            reads.repeatIfDue((key, entry) -> store(key, entry.orElse(null)));
+        }
+
+        @Override
         public boolean mayBeIdle() {
             return firstSync.isDone();
         }
@@ -184,7 +194,7 @@ public final class Mirror implements AutoCloseable {
         private void store(String key, @Nullable Entry entry) {
             if (entry != null && !entry.hasValue()) {
                 KadmosClient.LOG.log(Level.WARNING,
-                        "The mirror of \"" + prefix + "\" omits a value: " + entry.tooLarge().getMessage());
+                        "The mirror of \"" + prefix + "\" omits a value: " + entry.omission().getMessage());
             }
             Entry previous = entry == null ? entries.remove(key) : entries.put(key, entry);
             if (isComplete && differ(previous, entry)) {

@@ -29,6 +29,9 @@ public final class ChangeStream {
 
         void received(String event, Json data);
 
+        /** An event has been handled, or a heartbeat has arrived. */
+        default void advanced() {}
+
         /** Whether a new stream restarts the retry time even if it has no event. */
         default boolean mayBeIdle() {
             return true;
@@ -89,5 +92,6 @@ public final class ChangeStream {
             response.progressed();
         }
         lastId = fields.getOrDefault("id", lastId);
+        listener.advanced();
     }
 }

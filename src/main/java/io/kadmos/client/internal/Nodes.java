@@ -124,16 +124,26 @@ public final class Nodes {
         Exchanges spare = exchanges.another();
         boolean wasInterrupted = Thread.interrupted();
         try {
-            Nodes once = new Nodes(urls, spare, Duration.ZERO, warnings);
-            once.preferred = preferred;
-            once.roots.addAll(roots);
-            return once.send(request.until(Deadline.after(CLEANUP_TIME)).idleAtMost(shareOf(CLEANUP_TIME)), handler);
+            return withoutRetries(spare)
+                    .send(request.until(Deadline.after(CLEANUP_TIME)).idleAtMost(shareOf(CLEANUP_TIME)), handler);
         } finally {
             spare.close();
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** A client that tries each node at most once. */
+    public Nodes withoutRetries() {
+        return withoutRetries(exchanges);
+    }
+
+    private Nodes withoutRetries(Exchanges through) {
+        Nodes once = new Nodes(urls, through, Duration.ZERO, warnings);
+        once.preferred = preferred;
+        once.roots.addAll(roots);
+        return once;
     }
 
     /** One client per node, each without failover. Among several, a node that is down does not delay the others. */

@@ -189,7 +189,7 @@ public final class Request {
     }
 
     boolean isWrite() {
-        return !method.equals("GET") && !isReadOnly;
+        return !method.equals("GET") && !method.equals("HEAD") && !isReadOnly;
     }
 
     boolean isIdempotent() {
