@@ -159,7 +159,7 @@ public final class Mirror implements AutoCloseable {
         public void received(String event, Json data) {
             String key = data.text("key");
             switch (event) {
-                case "put" -> store(key, reads.entryOf(key, data).orElse(null));
+                case "put" -> store(key, reads.entryOf(key, data).map(this::orKnown).orElse(null));
                 case "delete", "expire" -> {
                     reads.forget(key);
                     store(key, null);
@@ -189,6 +189,13 @@ public final class Mirror implements AutoCloseable {
         @Override
         public boolean mayBeIdle() {
             return firstSync.isDone();
+        }
+
+        /** A stream may repeat a version whose value the mirror already has, but can no longer read. */
+        private Entry orKnown(Entry entry) {
+            return entry.hasValue()
+                    ? entry
+                    : get(entry.key()).filter(known -> known.etag().equals(entry.etag())).orElse(entry);
         }
 
         private void store(String key, @Nullable Entry entry) {

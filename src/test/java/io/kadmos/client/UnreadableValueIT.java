@@ -77,6 +77,20 @@ final class UnreadableValueIT extends ClientScenario {
         }
     }
 
+    @Test
+    void aMirrorThatLoadsAllKeysAgainKeepsAnUnchangedValueThatHasBecomeUnreadable() {
+        other.put("kept/a", LARGE);
+        try (Mirror mirror = client.mirror("kept/")) {
+            loseChunk("kept/a", 0);
+            proxy.use(exchange -> exchange.replace("(?i)(Last-Event-ID: 2-)\\w{16}", "$1" + "0".repeat(15) + "1")
+                    .forward());
+            proxy.disconnect();
+            other.put("kept/b", "later");
+            await().atMost(TIMEOUT).until(() -> mirror.get("kept/b").isPresent());
+            assertThat(mirror.get("kept/a").orElseThrow().bytes()).hasSize(LARGE.length());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {401, 503})
     void aMirrorKeepsItsContentsWhileEveryRequestFails(int status) {
