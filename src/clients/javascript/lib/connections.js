@@ -53,7 +53,7 @@ export class Reply {
 
   error(outcomeUnknown = false) {
     const { type, detail = 'comes from a proxy or another server, not from a node' } = this.problem();
-    const advice = this.status === 401 ? '; KADMOS_TOKEN or the option token must hold a valid token' : '';
+    const advice = this.status === 401 ? '; KADMOS_TOKEN, token or tokenFile must hold a valid token' : '';
     return new KadmosError(`${this.status} ${detail}${advice}${type ? ` (${type})` : ''}`,
       { type, status: this.status, outcomeUnknown });
   }
