@@ -45,6 +45,8 @@ async function upload(uploads, key, file) {
   if (!ok) {
     return uploads.upload(key, file, null);
   }
-  const text = 'The file replaces the present value and its content type. The key keeps its expiry.';
+  const encoding = headers.get('Kadmos-Content-Encoding') ?? headers.get('Content-Encoding');
+  const text = 'The file replaces the present value and its content type. The key keeps its expiry.'
+    + (encoding ? ` It loses its Content-Encoding ${plain(encoding)}, so the file must be decoded.` : '');
   return await confirmed(`Replace ${plain(key)}?`, text, 'Replace') && uploads.upload(key, file, headers.get('Kadmos-Version'));
 }

@@ -111,7 +111,7 @@ export class ValueForm {
 function explainObstacle({ obstacle, encoding, text }) {
   return [`This value ${obstacle}, so it cannot be edited here.`,
     encoding && text !== null && 'It is shown decoded.',
-    `You can download ${encoding ? 'its encoded bytes' : 'it'}, or upload a file in its place.`,
+    `You can download ${encoding ? 'its encoded bytes, or upload a decoded' : 'it, or upload a'} file in its place.`,
   ].filter(Boolean).join(' ');
 }
 

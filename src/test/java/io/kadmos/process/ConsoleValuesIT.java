@@ -91,6 +91,15 @@ final class ConsoleValuesIT extends ConsoleFixture {
     }
 
     @Test
+    void warnsThatAnUploadRemovesTheEncoding() throws IOException {
+        openEncoded("gzip", gzip("{}"));
+        page.locator("#upload").click();
+        page.locator("#upload-file").setInputFiles(new FilePayload("encoded", "text/plain", gzip("{}")));
+        page.locator("#upload-start").click();
+        assertThat(page.locator("#confirm")).containsText("loses its Content-Encoding gzip");
+    }
+
+    @Test
     void listsLongKeyNamesInFull() {
         gateway.put("/kv/long/invoice-2026-0d5c7e0e-8f0b-4c57-9d3a-52f1b6a7c001.json", "x");
         gateway.put("/kv/long/" + "n".repeat(200), "x");
