@@ -12,8 +12,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,25 +66,23 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
     /** These files with the zone and the paths that a node's settings have, unless others are given. */
     ClusterFiles asFormerly(String host, @Nullable String configDirectory, @Nullable String dataDirectory)
             throws IOException {
-        Path file = directory.resolve(host).resolve(SETTINGS);
-        String settings = Files.exists(file) ? read(file) : "";
+        SettingsFile settings = settingsOf(host);
         Map<String, String> withFormerZone = new HashMap<>(zones);
-        withFormerZone.computeIfAbsent(host, _ -> find(settings, "zone: *\"?([\\w.-]+)"));
-        return new ClusterFiles(directory, layout
-                .with(List.of(), find(settings, "tokens-file: *\"?(/\\S+)/"),
-                        find(settings, "data-dir: *\"?(/[^\\s\"]+)"))
+        withFormerZone.computeIfAbsent(host, _ -> settings.get("kadmos.node.zone"));
+        String tokens = settings.get("kadmos.http.auth.tokens-file");
+        String formerConfig = tokens == null || !tokens.startsWith("/") ? null : tokens.replaceFirst("/[^/]*$", "");
+        return new ClusterFiles(directory, layout.with(List.of(), formerConfig, settings.get("kadmos.node.data-dir"))
                 .with(List.of(), configDirectory, dataDirectory), withFormerZone);
     }
 
-    private static @Nullable String find(String settings, String line) {
-        Matcher match = Pattern.compile("(?m)^ +" + line).matcher(settings);
-        return match.find() ? match.group(1) : null;
+    SettingsFile settingsOf(String host) throws IOException {
+        return SettingsFile.read(directory.resolve(host).resolve(SETTINGS));
     }
 
     /** Rewrites a node, like {@link #add}. Returns the new path of its former directory, which no procedure uses. */
     Path replace(String host) throws IOException {
         Path current = directory.resolve(host);
-        Path former = directory.resolve(host + ".replaced-" + Instant.now().toEpochMilli());
+        Path former = replacedNameOf(current);
         writeDirectory(current, node -> {
             writeNode(node, host, zones.get(host), List.of());
             Files.move(current, former);
@@ -94,11 +90,19 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
         return former;
     }
 
-    /** Issues a new certificate for a node, and returns its file. */
+    /** Issues a new certificate for a node, and returns its file. An earlier one of that day is renamed. */
     Path renew(String host, LocalDate today) throws IOException {
         Path file = directory.resolve(host).resolve("tls-" + today + ".pem");
-        write(file, authority().issue(layout.namesOf(host)));
+        String certificate = authority().issue(layout.namesOf(host));
+        if (Files.exists(file)) {
+            Files.move(file, replacedNameOf(file));
+        }
+        write(file, certificate);
         return file;
+    }
+
+    private static Path replacedNameOf(Path path) {
+        return path.resolveSibling(path.getFileName() + ".replaced-" + Instant.now().toEpochMilli());
     }
 
     /** Whether the directory has the files from which nodes are made. */

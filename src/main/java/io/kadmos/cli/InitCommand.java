@@ -175,15 +175,25 @@ final class InitCommand implements Action {
             }
         }
         for (String host : hosts) {
-            ClusterFiles own = replaces ? files.asFormerly(host, configDirectory, dataDirectory) : files;
             if (replaces) {
-                terminal.print("Moved the former files to " + directory.resolve(own.replace(host).getFileName()));
+                replace(files.asFormerly(host, configDirectory, dataDirectory), host, terminal);
             } else {
-                own.add(host);
+                files.add(host);
+                reportNode(files, host, terminal);
             }
-            reportNode(own, host, terminal);
         }
         terminal.print("Add the current tokens.yaml of a running node, and any settings that you have changed there.");
+    }
+
+    private void replace(ClusterFiles files, String host, Terminal terminal) throws IOException {
+        SettingsFile former = files.settingsOf(host);
+        terminal.print("Moved the former files to " + directory.resolve(files.replace(host).getFileName()));
+        reportNode(files, host, terminal);
+        List<String> missing = former.namesMissingFrom(files.settingsOf(host));
+        if (!missing.isEmpty()) {
+            terminal.print("Its application.yml lacks these former settings: "
+                    + Terminal.escape(String.join(", ", missing)));
+        }
     }
 
     private void requireNode(String host) {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,6 +20,7 @@ final class InitCommandTest {
 
     @TempDir
     private Path directory;
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @ParameterizedTest
@@ -67,11 +68,45 @@ final class InitCommandTest {
                 .contains("zone: \"west\"", "/home/me/etc/tokens.yaml", "data-dir: /home/me/data\n",
                         "initial-members: \"\"")
                 .doesNotContain("/etc/kadmos");
+        assertThat(output).asString().doesNotContain("lacks");
+    }
+
+    @Test
+    void replacesANodeWithEditedSettingsAndNamesThoseThatItDoesNotCopy() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a")).isZero();
+        Path settings = cluster.resolve("a/application.yml");
+        String edited = Files.readString(settings).replace("data-dir: /var/lib/kadmos", "dataDir: '/srv/data'")
+                + "kadmos.node.zone: west\nserver.ssl.client-auth: need\n";
+
+        Files.writeString(settings, edited + "password: [hidden");
+        assertThat(run(cluster, "--replace a")).isEqualTo(Failure.FAILED);
+        assertThat(errors).asString().contains("application.yml must be valid YAML").doesNotContain("hidden");
+
+        Files.writeString(settings, "\uFEFF" + edited.replace("\n", "\r\n"));
+        assertThat(run(cluster, "--replace a")).as("%s", errors).isZero();
+        assertThat(settings).content().contains("zone: \"west\"", "data-dir: /srv/data\n");
+        assertThat(output).asString().containsPattern("(?m)former settings.*: server.ssl.client-auth$");
+    }
+
+    @Test
+    void aSecondRenewalOnOneDayTakesTheNameOfTheFirstAndKeepsItsFile() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a")).isZero();
+        ClusterFiles files = new ClusterFiles(cluster, NodeLayout.DEFAULT, Map.of());
+        Path file = files.renew("a", LocalDate.EPOCH);
+        String first = Files.readString(file);
+
+        assertThat(files.renew("a", LocalDate.EPOCH)).isEqualTo(file).content().isNotEqualTo(first);
+
+        try (Stream<Path> all = Files.list(cluster.resolve("a"))) {
+            assertThat(all).anySatisfy(each -> assertThat(each).hasContent(first));
+        }
     }
 
     private int run(Path cluster, String arguments) {
         return Cli.run(
                 Stream.concat(Stream.of("init", "--dir", cluster.toString()), Stream.of(arguments.split(" "))).toList(),
-                new Terminal(InputStream.nullInputStream(), OutputStream.nullOutputStream(), errors, Map.of(), false));
+                new Terminal(InputStream.nullInputStream(), output, errors, Map.of(), false));
     }
 }
