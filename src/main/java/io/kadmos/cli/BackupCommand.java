@@ -35,7 +35,7 @@ import io.kadmos.format.Json;
 final class BackupCommand implements Action {
 
     @Parameters(paramLabel = "FILE", description = "The file to write, compressed if its name ends with .gz. In a"
-            + " directory, the file is named kadmos-TIME.ndjson.gz.")
+            + " directory, the file is named kadmos-TIME.ndjson.gz, or kadmos-HASH-TIME.ndjson.gz with --prefix.")
     String name = "";
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Export only the keys with this prefix.")
@@ -85,6 +85,9 @@ final class BackupCommand implements Action {
         }
         if (!backup.isConsistent()) {
             terminal.report("Warning: " + inconsistency(backup));
+        }
+        if (backup.keys() == 0 && !prefix.isEmpty()) {
+            terminal.warn("the backup has no key that starts with \"" + prefix + "\"");
         }
         if (options.isJson) {
             terminal.print(new Json().put("file", file).put("keys", backup.keys()).put("partial", omissions != null)

@@ -62,6 +62,9 @@ final class RestoreCommand implements Action {
         } catch (IOException e) {
             throw Failure.cannot("close " + file, e);
         }
+        if (result.number("imported") + result.number("skipped") == 0 && !prefix.isEmpty()) {
+            terminal.warn("the backup has no key that starts with \"" + prefix + "\"");
+        }
         terminal.print(options.isJson
                 ? result.put("consistent", backup.consistency().orElse(null)).toString()
                 : "Restored " + result.number("imported") + " keys; skipped " + result.number("skipped")

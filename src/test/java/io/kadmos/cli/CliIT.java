@@ -134,6 +134,8 @@ final class CliIT {
         assertThat(run("list", "p/").succeeded()).isEqualTo("p/a/large\n");
         assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 keys; skipped 1");
         assertThat(Arrays.equals(run("get", "p/b/large").bytes(), large)).isTrue();
+        assertThat(run("restore", file, "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
+        assertThat(run("backup", file, "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
     }
 
     /** One large value spans the end of the first part, and another needs the version line in the second part. */
