@@ -98,6 +98,7 @@ write_until_stopped() {
 }
 write_until_stopped > codes &
 writer=$!
+KADMOS_URL=https://host-0:8080 refute rotating-the-cluster-secret-2 'uncheckedNodes":."host-1","host-2"'
 rotate 3
 ssh root@host-2 'openssl rand -hex 32 > /etc/kadmos/keyring/stray.key'
 refute rotating-the-cluster-secret-2 'different keyrings'
@@ -112,6 +113,7 @@ stop_node host-1 KILL
 new_machine host-1
 refute waiting-for-full-replication-1 '"healthy":false'
 verify replacing-a-dead-node-1
+expect 'must get the current tokens file before it starts' kadmos status
 expect 'exit code 4' eval "$(text restarting-nodes-1 | sed 's/host-1 --wait 600/host-2/') || echo exit code \$?"
 expect 'use --replace' kadmos init --add host-1
 step replacing-a-dead-node-2

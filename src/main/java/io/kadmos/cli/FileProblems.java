@@ -20,13 +20,14 @@ import io.kadmos.format.Json;
  *
  * @param problems tokens files that are not in force, because they ignore revocations
  */
-record FileProblems(List<String> problems, List<String> warnings, List<String> keyringHashes) {
+record FileProblems(List<String> problems, List<String> warnings, List<String> keyringHashes,
+        List<String> uncheckedNodes) {
 
     private static final String TOKENS = "kadmos.http.auth.tokens-file";
     private static final String CERTIFICATE = "server.ssl.bundle";
 
     static FileProblems of(Nodes nodes, ClusterState state) {
-        FileProblems found = new FileProblems(new ArrayList<>(), new ArrayList<>(), List.of());
+        FileProblems found = new FileProblems(new ArrayList<>(), new ArrayList<>(), List.of(), List.of());
         List<Json> bodies = new ArrayList<>();
         nodes.sendOnceToEach(new Request("GET", "/cluster/files"), response -> found.add(response, bodies),
                 (url, reason) -> found.warnings.add("cannot check the files of " + url + ": " + reason));
@@ -35,12 +36,15 @@ record FileProblems(List<String> problems, List<String> warnings, List<String> k
         found.compare(filesByNode, "tokensHash", "tokens files, so a revoked token may still work. Give all nodes the"
                 + " current file");
         found.compare(filesByNode, "keyringHash", "keyrings. Finish this step of the rotation on all nodes");
-        if (bodies.stream().flatMap(body -> body.list("files", Json.class).stream())
+        List<String> unchecked = unchecked(filesByNode, state);
+        if (!unchecked.isEmpty() && bodies.stream().flatMap(body -> body.list("files", Json.class).stream())
                 .anyMatch(file -> file.text("setting").equals(TOKENS))) {
-            found.nameUnchecked(filesByNode, state);
+            found.warnings.add("the tokens files of " + String.join(", ", unchecked) + " were not compared. Each node"
+                    + " must respond, run version 0.6.0 or later, and have its URL in KADMOS_URL or --url. A node that"
+                    + " is down must get the current tokens file before it starts, or revoked tokens work again.");
         }
         return new FileProblems(found.problems, found.warnings.stream().distinct().toList(),
-                filesByNode.values().stream().map(body -> body.text("keyringHash")).distinct().toList());
+                filesByNode.values().stream().map(body -> body.text("keyringHash")).distinct().toList(), unchecked);
     }
 
     /** Versions before 0.5.0 respond with 404, and 0.5.0 sends neither its name nor hashes. */
@@ -63,15 +67,11 @@ record FileProblems(List<String> problems, List<String> warnings, List<String> k
         }
     }
 
-    private void nameUnchecked(Map<String, Json> filesByNode, ClusterState state) {
-        List<String> unchecked = state.nodes().stream()
+    private static List<String> unchecked(Map<String, Json> filesByNode, ClusterState state) {
+        return state.nodes().stream()
                 .filter(node -> List.of("active", "draining", "joining").contains(node.text("state"))
                         || node.number("slots") > 0)
                 .map(node -> node.text("name")).filter(name -> !filesByNode.containsKey(name)).sorted().toList();
-        if (!unchecked.isEmpty()) {
-            warnings.add("the tokens files of " + String.join(", ", unchecked) + " were not compared. Each node must"
-                    + " respond, run version 0.6.0 or later, and have its URL in KADMOS_URL or --url.");
-        }
     }
 
     private void add(String url, Json file) {

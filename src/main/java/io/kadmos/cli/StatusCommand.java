@@ -40,6 +40,7 @@ final class StatusCommand implements Action {
         if (options.isJson) {
             terminal.print(new Json().put("healthy", problems.isEmpty()).put("problems", problems)
                     .put("warnings", warnings).put("keyringHashes", files.keyringHashes())
+                    .put("uncheckedNodes", files.uncheckedNodes())
                     .putAll(state.cluster()).put("nodes", state.nodes()).toString());
         } else {
             terminal.print("Cluster " + state.cluster().object("cluster").text("name") + " is "
