@@ -44,11 +44,20 @@ final class ListCommand implements Action {
         if (before != null && before.isEmpty()) {
             throw Failure.usage("--before must not be empty; omit it to list to the last key");
         }
+        requireInsidePrefix("--after", after);
+        requireInsidePrefix("--before", before);
         if (limit < 1) {
             throw Failure.usage("--limit must be at least 1, not " + limit);
         }
         KeyListing.forEach(options.connect(terminal),
                 new KeyListing.Range(prefix, after, before, delimiter, limit, withValues),
                 entry -> terminal.print(options.isJson ? entry.toString() : KeyListing.nameOf(entry)));
+    }
+
+    /** Any other bound selects all keys or none, so a typing mistake could make a script delete the whole prefix. */
+    private void requireInsidePrefix(String option, @Nullable String bound) {
+        if (bound != null && !bound.isEmpty() && !bound.startsWith(prefix)) {
+            throw Failure.usage(option + " must start with the prefix \"" + prefix + "\", but is \"" + bound + "\"");
+        }
     }
 }

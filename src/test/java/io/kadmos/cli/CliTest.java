@@ -196,6 +196,7 @@ final class CliTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"put k -hello | must follow the argument --",
             "delete -hello | must follow the argument --", "delete | KEY", "delete k --prefix k | either a KEY",
+            "list logs/ --before lugs/1 | must start with", "list logs/ --after 2026 | must start with",
             "list --before= | must not be empty", "list --limit 0 | at least 1", "list --values | requires --json",
             "delete k --dry-run | --prefix", "delete --prefix= | not empty",
             "put -- k v --ttl 1h | options must precede it",
