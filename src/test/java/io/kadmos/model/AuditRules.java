@@ -3,6 +3,7 @@ package io.kadmos.model;
 import static io.kadmos.model.Violation.require;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -28,6 +29,9 @@ record AuditRules(List<JsonNode> lines) {
                 exchange.changes.forEach(change -> unexplained.removeAll(linesOf(exchange, change)));
             }
         }
+        // A request first takes the lines that the other request cannot explain.
+        unexplained.sort(
+                Comparator.comparingLong(line -> exchanges.stream().filter(each -> isOfRequest(line, each)).count()));
         for (Exchange exchange : exchanges) {
             boolean isRetriedCopy = exchange.request.kind() == Kind.COPY
                     && exchange.request.options().idempotencyKey() != null;

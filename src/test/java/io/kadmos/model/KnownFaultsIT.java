@@ -80,6 +80,14 @@ final class KnownFaultsIT {
     }
 
     @Test
+    void aRetryAndACopyThatOvertakesItEachHaveTheirAuditLine() throws InterruptedException {
+        Step.Send write = new Step.Send(
+                put("a/x", 1).request().with(new Options(Tokens.ADMIN, null, Condition.ABSENT, "once")));
+        assertThat(run(write, new Step.Interleave(write, 0, copy("a/x", "b/x"), 0)))
+                .startsWith("PUT 201", "PUT 201", "COPY 201");
+    }
+
+    @Test
     void aLockIsNeverEvicted() throws InterruptedException {
         Options ttl = new Options(Tokens.ADMIN, Duration.ofMinutes(10), Condition.NONE, null);
         assertThat(run(policy(Mode.CACHE, 1_024),
