@@ -12,6 +12,7 @@ COPY .mvn .mvn
 COPY mvnw pom.xml ./
 COPY src/main/docker/libraries.sh ./
 RUN sh libraries.sh /kadmos/lib && sh mvnw -B -ntp -q -Pfast cyclonedx:makeAggregateBom@default
+COPY src/clients/java/src src/clients/java/src
 COPY src/main src/main
 # Checks and tests are skipped here; ./mvnw verify runs them.
 RUN sh mvnw -B -ntp -q -Pfast prepare-package jar:jar -Dmaven.test.skip -Dcyclonedx.skip \

@@ -59,7 +59,6 @@
         <error-prone.version>2.54.0</error-prone.version>
         <nullaway.version>0.14.4</nullaway.version>
         <spotless.version>3.12.0</spotless.version>
-        <japicmp.version>0.27.0</japicmp.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
         <!-- The last Checkstyle that runs on Java 17, which Maven itself may be using; later versions require 21. -->
         <checkstyle.version>12.3.1</checkstyle.version>
@@ -260,6 +259,24 @@
                 </executions>
             </plugin>
 
+            <!-- The command line uses the Java client, whose sources are also tested and checked here. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>client</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>add-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>src/clients/java/src/main/java</sources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
@@ -318,35 +335,6 @@
                         <arg>-J-XX:+UseTransparentHugePages</arg>
                     </compilerArgs>
                 </configuration>
-                <executions>
-                    <!--
-                      Compiles the Java client a second time, for Java 17. The goal "compile" would make this directory
-                      the project's artifact.
-                    -->
-                    <execution>
-                        <id>client</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>testCompile</goal>
-                        </goals>
-                        <configuration>
-                            <skip>false</skip>
-                            <testRelease>17</testRelease>
-                            <compileSourceRoots>${project.basedir}/src/main/java</compileSourceRoots>
-                            <testIncludes>
-                                <include>io/kadmos/client/**</include>
-                                <include>io/kadmos/format/DotSegments.java</include>
-                                <include>io/kadmos/format/Json.java</include>
-                            </testIncludes>
-                            <outputDirectory>${client.folder}/classes</outputDirectory>
-                            <proc>none</proc>
-                            <compilerArgs combine.self="override">
-                                <arg>-implicit:none</arg>
-                                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                            </compilerArgs>
-                        </configuration>
-                    </execution>
-                </executions>
             </plugin>
 
             <!-- The CycloneDX SBOM of the jar and the image, for scanners: META-INF/sbom/application.cdx.json. -->
@@ -483,7 +471,8 @@
                 <configuration>
                     <java>
                         <includes>
-                            <include>src/*/java/**/*.java</include>
+                            <include>src/*/java/io/**/*.java</include>
+                            <include>src/clients/java/src/main/java/**/*.java</include>
                         </includes>
                         <importOrder>
                             <order>\#,,io.kadmos</order>
@@ -617,35 +606,31 @@
                 </executions>
             </plugin>
 
-            <!--
-              Compiles the client's module descriptor, which the compiler plugin would require of the node too. This
-              plugin must stay after the shade plugin, whose jar the profile "aot" runs with it.
-            -->
+            <!-- Builds a copy of the Java client's project. It selects a JDK too, because Maven may run on a JRE. -->
             <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>exec-maven-plugin</artifactId>
-                <version>${exec-plugin.version}</version>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-invoker-plugin</artifactId>
                 <executions>
                     <execution>
                         <id>client</id>
                         <phase>package</phase>
                         <goals>
-                            <goal>exec</goal>
+                            <goal>run</goal>
                         </goals>
                         <configuration>
-                            <executable>javac</executable>
-                            <toolchain>jdk</toolchain>
-                            <arguments>
-                                <argument>--release=17</argument>
-                                <argument>--module-path</argument>
-                                <modulepath>
-                                    <dependency>tools.jackson.core:jackson-core</dependency>
-                                </modulepath>
-                                <argument>--patch-module=io.kadmos.client=${client.folder}/classes</argument>
-                                <argument>-d</argument>
-                                <argument>${client.folder}/module</argument>
-                                <argument>src/dist/client/module-info.java</argument>
-                            </arguments>
+                            <pom>src/clients/java/pom.xml</pom>
+                            <cloneProjectsTo>${client.folder}</cloneProjectsTo>
+                            <goals>
+                                <goal>org.apache.maven.plugins:maven-toolchains-plugin:${toolchains-plugin.version}:select-jdk-toolchain</goal>
+                                <goal>package</goal>
+                            </goals>
+                            <properties>
+                                <build.folder>${client.folder}</build.folder>
+                                <toolchain.jdk.version>[25,)</toolchain.jdk.version>
+                            </properties>
+                            <!-- Passes on the mirrors and proxies of a file that was given with -s. -->
+                            <mergeUserSettings>true</mergeUserSettings>
+                            <streamLogsOnFailures>true</streamLogsOnFailures>
                         </configuration>
                     </execution>
                 </executions>
@@ -674,64 +659,6 @@
                             <overrideGroupName>root</overrideGroupName>
                         </configuration>
                     </execution>
-                    <execution>
-                        <id>client</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>single</goal>
-                        </goals>
-                        <configuration>
-                            <descriptors>src/dist/client/classes.xml</descriptors>
-                            <outputDirectory>${client.folder}</outputDirectory>
-                            <finalName>${client.name}</finalName>
-                            <appendAssemblyId>false</appendAssemblyId>
-                            <attach>false</attach>
-                            <archive>
-                                <manifestEntries>
-                                    <Implementation-Version>${project.version}</Implementation-Version>
-                                </manifestEntries>
-                            </archive>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>client-sources</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>single</goal>
-                        </goals>
-                        <configuration>
-                            <descriptors>src/dist/client/sources.xml</descriptors>
-                            <outputDirectory>${client.folder}</outputDirectory>
-                            <finalName>${client.name}</finalName>
-                            <attach>false</attach>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-resources-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>client</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>copy-resources</goal>
-                        </goals>
-                        <configuration>
-                            <outputDirectory>${client.folder}</outputDirectory>
-                            <resources>
-                                <resource>
-                                    <directory>src/dist/client</directory>
-                                    <includes>
-                                        <include>pom.xml</include>
-                                    </includes>
-                                    <filtering>true</filtering>
-                                </resource>
-                            </resources>
-                        </configuration>
-                    </execution>
                 </executions>
             </plugin>
 
@@ -748,6 +675,7 @@
                         <configuration>
                             <file>${client.folder}/${client.name}.jar</file>
                             <sources>${client.folder}/${client.name}-sources.jar</sources>
+                            <javadoc>${client.folder}/${client.name}-javadoc.jar</javadoc>
                             <pomFile>${client.folder}/pom.xml</pomFile>
                         </configuration>
                     </execution>
@@ -771,7 +699,7 @@
                         <id>repackage</id>
                         <phase>none</phase>
                     </execution>
-                    <!-- ./mvnw spring-boot:run starts five nodes for experiments; java -jar starts one node. -->
+                    <!-- ./mvnw spring-boot:run starts 20 nodes for experiments; java -jar starts one node. -->
                     <execution>
                         <id>default-cli</id>
                         <configuration>
@@ -1025,59 +953,6 @@
                                     </artifactItems>
                                     <outputDirectory>${project.build.directory}/tools</outputDirectory>
                                     <stripVersion>true</stripVersion>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <!--
-          Fails if a program that was written against the released Java client would no longer compile or link. It needs
-          that jar in the property released.client.jar, so run it with ".ci/run client-api".
-        -->
-        <profile>
-            <id>client-api</id>
-            <build>
-                <plugins>
-                    <!-- The Maven plugin of japicmp would look for the node's jar in a repository. -->
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <version>${exec-plugin.version}</version>
-                        <dependencies>
-                            <dependency>
-                                <groupId>com.github.siom79.japicmp</groupId>
-                                <artifactId>japicmp</artifactId>
-                                <version>${japicmp.version}</version>
-                            </dependency>
-                        </dependencies>
-                        <executions>
-                            <execution>
-                                <id>japicmp</id>
-                                <configuration>
-                                    <mainClass>japicmp.JApiCmp</mainClass>
-                                    <includeProjectDependencies>false</includeProjectDependencies>
-                                    <includePluginDependencies>true</includePluginDependencies>
-                                    <blockSystemExit>true</blockSystemExit>
-                                    <arguments>
-                                        <argument>--old</argument>
-                                        <argument>${released.client.jar}</argument>
-                                        <argument>--new</argument>
-                                        <argument>${client.folder}/${client.name}.jar</argument>
-                                        <!-- For the excluded types that a compared class extends. -->
-                                        <argument>--old-classpath</argument>
-                                        <argument>${released.client.jar}</argument>
-                                        <argument>--new-classpath</argument>
-                                        <argument>${client.folder}/${client.name}.jar</argument>
-                                        <argument>--include</argument>
-                                        <argument>io.kadmos.client</argument>
-                                        <argument>--exclude</argument>
-                                        <argument>io.kadmos.client.internal</argument>
-                                        <argument>--only-modified</argument>
-                                        <argument>--error-on-binary-incompatibility</argument>
-                                        <argument>--error-on-source-incompatibility</argument>
-                                    </arguments>
                                 </configuration>
                             </execution>
                         </executions>

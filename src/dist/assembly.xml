@@ -63,6 +63,10 @@
             <directory>src/clients</directory>
             <outputDirectory>clients</outputDirectory>
             <includes>
+                <include>*/README.md</include>
+                <include>java/LICENSE</include>
+                <include>java/pom.xml</include>
+                <include>java/src/**/*.java</include>
                 <include>python/pyproject.toml</include>
                 <include>python/kadmos/*.py</include>
                 <include>python/kadmos/py.typed</include>

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.json.PackageVersion;
 
 import io.kadmos.config.startup.CommandLine;
 
@@ -23,10 +24,17 @@ final class VersionTest {
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^appVersion: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker tag \\S+ \\S+:(\\S+)")).isEqualTo(version);
+        assertThat(find("src/clients/java/pom.xml", "<version>(.+)</version>")).isEqualTo(version);
         assertThat(find("src/clients/python/pyproject.toml", "(?m)^version = \"(.+)\"")).isEqualTo(version);
         assertThat(find("src/clients/javascript/package.json", "\"version\": \"(.+)\"")).isEqualTo(version);
         assertThat(find("Dockerfile", "(?m)^ARG VERSION=(.+)")).isEqualTo(version);
         assertThat(find("Dockerfile", "image\\.version=\"(.+)\"")).isEqualTo("$VERSION");
+    }
+
+    @Test
+    void theJavaClientDependsOnTheJacksonVersionThatItIsTestedWith() throws IOException {
+        assertThat(find("src/clients/java/pom.xml", "jackson-core</artifactId>\\s*<version>(.+)</version>"))
+                .isEqualTo(PackageVersion.VERSION.toString());
     }
 
     private static String find(String file, String pattern) throws IOException {

@@ -84,7 +84,8 @@ final class CodeNames {
 
     private void literals() throws IOException {
         StringBuilder source = new StringBuilder();
-        try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+        try (Stream<Path> files = Stream.concat(Files.walk(Path.of("src/main/java")),
+                Files.walk(Path.of("src/clients/java/src")))) {
             for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 source.append(Files.readString(file));
             }
