@@ -24,6 +24,7 @@
 
     <properties>
         <java.version>25</java.version>
+        <jdk.versions>[25,)</jdk.versions>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <start-class>io.kadmos.Kadmos</start-class>
         <build.folder>${project.basedir}/target</build.folder>
@@ -239,7 +240,7 @@
         <directory>${build.folder}</directory>
         <plugins>
             <!--
-              Maven itself may run on Java 17 or newer: the compiler, the tests and spring-boot:run use a JDK 25 found here.
+              Maven itself may run on Java 17 or newer: the compiler, the tests and spring-boot:run use the JDK found here.
               The id is a sentence because Maven prints it when no such JDK is found.
             -->
             <plugin>
@@ -248,12 +249,14 @@
                 <version>${toolchains-plugin.version}</version>
                 <executions>
                     <execution>
-                        <id>Kadmos needs a JDK 25: install one, for example Temurin 25, or point JAVA_HOME at it</id>
+                        <id>Kadmos needs JDK 25 or newer: install one, for example Temurin 25, and point JAVA_HOME at it</id>
                         <goals>
                             <goal>select-jdk-toolchain</goal>
                         </goals>
                         <configuration>
-                            <version>[25,26)</version>
+                            <version>${jdk.versions}</version>
+                            <!-- Selects even the JDK that runs Maven. Otherwise plugins take Java from the PATH. -->
+                            <useJdk>Never</useJdk>
                         </configuration>
                     </execution>
                 </executions>
@@ -282,50 +285,16 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
                     <parameters>true</parameters>
-                    <!-- Only a forked compiler accepts the -J options that Error Prone needs. -->
+                    <!-- Only a forked compiler accepts -J options. -->
                     <fork>true</fork>
                     <showWarnings>true</showWarnings>
                     <annotationProcessorPaths>
-                        <path>
-                            <groupId>com.google.errorprone</groupId>
-                            <artifactId>error_prone_core</artifactId>
-                            <version>${error-prone.version}</version>
-                        </path>
-                        <path>
-                            <groupId>com.uber.nullaway</groupId>
-                            <artifactId>nullaway</artifactId>
-                            <version>${nullaway.version}</version>
-                        </path>
                         <path>
                             <groupId>org.springframework.boot</groupId>
                             <artifactId>spring-boot-configuration-processor</artifactId>
                         </path>
                     </annotationProcessorPaths>
                     <compilerArgs>
-                        <!--
-                          All of javac's warnings, except three that say nothing about our code:
-                          processing (no processor claimed the annotations of Spring and JUnit),
-                          classfile (oddities in the class files of libraries),
-                          serial (exceptions without serialVersionUID: nothing here is ever serialized).
-                        -->
-                        <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-                        <arg>-Werror</arg>
-                        <arg>-XDcompilePolicy=simple</arg>
-                        <arg>--should-stop=ifError=FLOW</arg>
-                        <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                        <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                        <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                        <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                        <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                        <!-- Error Prone's own use of sun.misc.Unsafe would print a warning on every build. -->
-                        <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                         <!-- A compilation is too short to benefit from the C2 compiler. -->
                         <arg>-J-XX:TieredStopAtLevel=1</arg>
                         <!-- heap.arguments -->
@@ -626,7 +595,7 @@
                             </goals>
                             <properties>
                                 <build.folder>${client.folder}</build.folder>
-                                <toolchain.jdk.version>[25,)</toolchain.jdk.version>
+                                <toolchain.jdk.version>${jdk.versions}</toolchain.jdk.version>
                             </properties>
                             <!-- Passes on the mirrors and proxies of a file that was given with -s. -->
                             <mergeUserSettings>true</mergeUserSettings>
@@ -713,6 +682,67 @@
 
     <profiles>
         <!--
+          Error Prone uses the internals of javac, and each javac has new warnings. Both can therefore fail only a build
+          with the tested JDK. If Maven runs on a newer one, this profile is off. It must stay before the profile "fast".
+        -->
+        <profile>
+            <id>strict</id>
+            <activation>
+                <jdk>(,26)</jdk>
+            </activation>
+            <properties>
+                <jdk.versions>[25,26)</jdk.versions>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <annotationProcessorPaths combine.children="append">
+                                <path>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${error-prone.version}</version>
+                                </path>
+                                <path>
+                                    <groupId>com.uber.nullaway</groupId>
+                                    <artifactId>nullaway</artifactId>
+                                    <version>${nullaway.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                            <compilerArgs combine.children="append">
+                                <!--
+                                  All of javac's warnings, except three that say nothing about our code:
+                                  processing (no processor claimed the annotations of Spring and JUnit),
+                                  classfile (oddities in the class files of libraries),
+                                  serial (exceptions without serialVersionUID: nothing here is ever serialized).
+                                -->
+                                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                                <arg>-Werror</arg>
+                                <arg>-XDcompilePolicy=simple</arg>
+                                <arg>--should-stop=ifError=FLOW</arg>
+                                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                                <!-- Error Prone's own use of sun.misc.Unsafe would print a warning on every build. -->
+                                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                            </compilerArgs>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!--
           For fast iteration: ./mvnw -Pfast test compiles with plain javac and runs the tests that need no seeds,
           sockets or containers; -Dtest=SomeTest runs one test of any kind. The image is also compiled with this
           profile. The output goes to a separate directory, so that verify reuses no class that Error Prone has not
@@ -722,6 +752,7 @@
             <id>fast</id>
             <properties>
                 <build.folder>${project.basedir}/target/fast</build.folder>
+                <jdk.versions>[25,)</jdk.versions>
                 <excludedGroups>seeds,long</excludedGroups>
                 <license.skipAddThirdParty>true</license.skipAddThirdParty>
             </properties>
