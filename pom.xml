@@ -44,7 +44,7 @@
         <nimbus.version>10.11.1</nimbus.version>
         <caffeine.version>3.3.1</caffeine.version>
         <picocli.version>4.7.7</picocli.version>
-        <swagger-ui.version>5.35.1</swagger-ui.version>
+        <swagger-ui.version>5.36.0</swagger-ui.version>
 
         <playwright.version>1.64.0</playwright.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
