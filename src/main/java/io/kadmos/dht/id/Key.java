@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.function.Predicate;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +24,10 @@ public final class Key implements Comparable<Key> {
 
     /** The first character of an internal key. */
     private static final char INTERNAL = 0;
+    /** The start of a key that names its slot: one hexadecimal digit for the slot's bits, and four for its index. */
+    private static final String SLOT_NAMED = "\0i";
+    private static final int SLOT_NAME_END = SLOT_NAMED.length() + 5;
+    private static final HexFormat HEX = HexFormat.of();
     /** The upload prefix, an upload ID and an index. */
     private static final int CHUNK_KEY_BYTES = 50;
 
@@ -70,23 +74,33 @@ public final class Key implements Comparable<Key> {
         return true;
     }
 
-    /** The key of a write's idempotency record, with an ID that satisfies the predicate. */
-    public static Key idempotencyRecord(String write, Predicate<Id> isWanted) {
-        return withSuffix(INTERNAL + write, isWanted);
+    /** The key of a write's idempotency record, which names its slot. Versions before 0.7.0 misplace such a key. */
+    public static Key idempotencyRecord(String write, IdPrefix slot) {
+        return of(SLOT_NAMED + HEX.toLowHexDigit(slot.bits() - 1) + HEX.toHexDigits((short) slot.value()) + write);
+    }
+
+    /** The key of a write's idempotency record in a cluster that an older version has bootstrapped. */
+    public static Key searchIdempotencyRecord(String write, IdPrefix slot) {
+        return withSuffix(INTERNAL + write, slot);
     }
 
     /**
-     * Appends numbers of 8 hexadecimal digits to an ASCII text, in order, and returns the first key whose ID satisfies
-     * the predicate. This places a key in a chosen slot although nodes only hash the key.
+     * Appends numbers of 8 hexadecimal digits to an ASCII text, in order, and returns the first key whose hash has the
+     * prefix. This places a key in a chosen slot although nodes only hash the key.
      */
-    public static Key withSuffix(String start, Predicate<Id> isWanted) {
-        byte[] utf8 = (start + HexFormat.of().toHexDigits(0)).getBytes(StandardCharsets.US_ASCII);
+    public static Key withSuffix(String start, IdPrefix slot) {
+        byte[] utf8 = (start + HEX.toHexDigits(0)).getBytes(StandardCharsets.US_ASCII);
+        byte[] hash = new byte[Id.BYTES];
         Sha1 sha1 = new Sha1();
-        for (int number = 1; !isWanted.test(sha1.of(utf8)); number++) {
-            byte[] end = HexFormat.of().toHexDigits(number).getBytes(StandardCharsets.US_ASCII);
-            System.arraycopy(end, 0, utf8, utf8.length - end.length, end.length);
+        sha1.hash(utf8, hash);
+        for (int number = 1; !slot.starts(hash); number++) {
+            int position = utf8.length;
+            for (int rest = number; rest != 0; rest >>>= 4) {
+                utf8[--position] = (byte) HEX.toLowHexDigit(rest);
+            }
+            sha1.hash(utf8, hash);
         }
-        return ofUtf8(utf8);
+        return new Key(utf8);
     }
 
     /** Whether this is a key that no client can address. */
@@ -108,10 +122,26 @@ public final class Key implements Comparable<Key> {
     public Id id() {
         Id known = id;
         if (known == null) {
-            known = Id.ofKey(utf8);
+            known = inNamedSlot(Id.ofKey(utf8));
             id = known;
         }
         return known;
+    }
+
+    /** Replaces the leading bits of the key's hash if the key names a slot. */
+    private Id inNamedSlot(Id hash) {
+        if (!isInternal() || utf8.length < SLOT_NAME_END || utf8[1] != SLOT_NAMED.charAt(1)) {
+            return hash;
+        }
+        long name = 0;
+        for (int i = SLOT_NAMED.length(); i < SLOT_NAME_END; i++) {
+            if (!HexFormat.isHexDigit(utf8[i])) {
+                return hash;
+            }
+            name = name << 4 | HexFormat.fromHexDigit(utf8[i]);
+        }
+        int bits = (int) (name >>> Short.SIZE) + 1;
+        return new Id((name << (Long.SIZE - bits)) | (hash.high() & (-1L >>> bits)), hash.middle(), hash.low());
     }
 
     /** The length of the key in bytes. */

@@ -1,5 +1,6 @@
 package io.kadmos.dht.id;
 
+import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
@@ -27,6 +28,16 @@ final class Sha1 {
             return MessageDigest.getInstance("SHA-1");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform must offer SHA-1", e);
+        }
+    }
+
+    /** Writes the hash of a text into an array of {@link Id#BYTES} bytes, without allocating. */
+    void hash(byte[] text, byte[] result) {
+        digest.update(text);
+        try {
+            digest.digest(result, 0, Id.BYTES);
+        } catch (DigestException e) {
+            throw new IllegalStateException("a SHA-1 hash must have " + Id.BYTES + " bytes", e);
         }
     }
 

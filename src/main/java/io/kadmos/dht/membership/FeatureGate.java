@@ -91,7 +91,7 @@ public final class FeatureGate implements Features {
         FeatureSet on = context.metadata().permanentFeatures();
         FeatureSet undecided = FeatureSet.NONE;
         for (Feature feature : context.profile().supported().list()) {
-            if (on.contains(feature)) {
+            if (on.contains(feature) || isRuledOut(feature)) {
                 continue;
             }
             boolean isUnopposed = isAnnouncedHere(feature) && opponents(feature).isEmpty();
@@ -112,12 +112,16 @@ public final class FeatureGate implements Features {
 
     /** The sorted names of the nodes that keep a feature off, or their IDs if the names are unknown. */
     public List<String> waitingFor(Feature feature) {
-        if (isOn(feature)) {
+        if (isOn(feature) || isRuledOut(feature)) {
             return List.of();
         }
         Stream<String> self = Stream.of(membership.introduction().nodeName()).filter(_ -> !isAnnouncedHere(feature));
         return Stream.of(self, opponents(feature).stream().map(Peer::name), unknownMembers().stream().map(Id::hex))
                 .flatMap(names -> names).sorted().toList();
+    }
+
+    private boolean isRuledOut(Feature feature) {
+        return feature.isFixedAtBootstrap() && !defaults().contains(feature);
     }
 
     private boolean isAnnouncedHere(Feature feature) {

@@ -15,7 +15,9 @@ public enum Feature {
     /** Atomic changes of several keys. Their locks change the disk format, so it is permanent. */
     TRANSACTIONS(3, true),
     /** Transactions that read a lease instead of locking it. Their records expire, so it can be turned off. */
-    LEASE_GUARDS(4, false);
+    LEASE_GUARDS(4, false),
+    /** Idempotency records whose keys name their slot. Only the bootstrap record turns it on (protocol.md U2). */
+    SLOT_PREFIXES(5, true);
 
     private final int bit;
     private final boolean isPermanent;
@@ -28,6 +30,11 @@ public enum Feature {
     /** Whether the feature stays on once it has been on. */
     public boolean isPermanent() {
         return isPermanent;
+    }
+
+    /** Whether a cluster that was bootstrapped without the feature can never have it. */
+    public boolean isFixedAtBootstrap() {
+        return this == SLOT_PREFIXES;
     }
 
     /** The name in logs and in the HTTP API, such as {@code large-values}. */

@@ -1,6 +1,7 @@
 package io.kadmos.dht.record;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.IdPrefix;
 
 /** The key space, partitioned by prefix into 2^bits slots. The number is fixed at bootstrap (protocol.md §9). */
 public record SlotSpace(int bits) {
@@ -31,6 +32,11 @@ public record SlotSpace(int bits) {
     /** The point of a slot, its prefix followed by zeros: nodes are compared by their distance to it. */
     public Id point(Slot slot) {
         return new Id((long) slot.index() << (Long.SIZE - bits), 0, 0);
+    }
+
+    /** The leading bits of all IDs in a slot. */
+    public IdPrefix prefix(Slot slot) {
+        return new IdPrefix(bits, slot.index());
     }
 
     /** Whether there is a slot with this index. */

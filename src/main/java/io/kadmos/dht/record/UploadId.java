@@ -3,9 +3,8 @@ package io.kadmos.dht.record;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.function.Predicate;
 
-import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
 
 /**
@@ -25,9 +24,9 @@ public record UploadId(Version version, int number) {
     private static final int VERSION_END = Key.UPLOAD_PREFIX.length() + 2 * RecordCodec.VERSION_BYTES;
     private static final int END = VERSION_END + 2 * Integer.BYTES;
 
-    /** The ID with this version whose upload record has a key ID that satisfies the predicate. */
-    public static UploadId of(Version version, Predicate<Id> isWanted) {
-        return of(Key.withSuffix(Key.UPLOAD_PREFIX + version.text(), isWanted)).orElseThrow();
+    /** The ID with this version whose upload record is in a slot. */
+    public static UploadId of(Version version, IdPrefix slot) {
+        return of(Key.withSuffix(Key.UPLOAD_PREFIX + version.text(), slot)).orElseThrow();
     }
 
     /** The upload to which a key belongs; empty unless it is the key of an upload record or a chunk. */

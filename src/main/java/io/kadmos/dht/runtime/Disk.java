@@ -77,7 +77,7 @@ public interface Disk {
 
     /** The formats after the first, each named after its feature. A version that opens one opens the earlier ones. */
     enum Format {
-        LARGE_VALUES, VALUE_FILES, TRANSACTIONS
+        LARGE_VALUES, VALUE_FILES, TRANSACTIONS, SLOT_PREFIXES
     }
 
     /** Whether the volume is above its high watermark. Writes still succeed. */

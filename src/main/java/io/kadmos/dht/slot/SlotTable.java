@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -13,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
@@ -22,6 +22,7 @@ import io.kadmos.dht.message.Response.Refusal;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -34,6 +35,7 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 import io.kadmos.dht.storage.SlotStates.Loaded;
 import io.kadmos.dht.storage.StorageException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest known state of every slot, and the epoch check that every request about a row must pass (protocol.md C3,
@@ -59,6 +61,7 @@ public final class SlotTable {
     /** Never iterated. */
     private final Set<Slot> activating = new HashSet<>();
     private Consumer<Slot> listener = slot -> {};
+    private @Nullable FeatureSet bootstrapFeatures;
     private SlotSpace space = SlotSpace.DEFAULT;
     private SlotState[] states = new SlotState[0];
     /** Cached; cleared when a configuration may have changed. */
@@ -102,9 +105,15 @@ public final class SlotTable {
         });
     }
 
+    /** The features of the bootstrap record, which this node must have. It does if it knows any configuration. */
+    public FeatureSet bootstrapFeatures() {
+        return Objects.requireNonNull(bootstrapFeatures, "no bootstrap record");
+    }
+
     /** Uses the configurations of epoch 1 for all slots that have no newer durable state (protocol.md F8). */
     public void adopt(BootstrapRecord bootstrapRecord) {
         space = bootstrapRecord.slots();
+        bootstrapFeatures = bootstrapRecord.features();
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
                 SlotState.first(bootstrapRecord.configuration(slot), self))).toArray(SlotState[]::new);
         durable = Map.of();

@@ -165,6 +165,9 @@ public final class NodeMetadata {
         if (permanent.contains(Feature.TRANSACTIONS)) {
             disk.raiseFormat(Disk.Format.TRANSACTIONS);
         }
+        if (permanent.contains(Feature.SLOT_PREFIXES)) {
+            disk.raiseFormat(Disk.Format.SLOT_PREFIXES);
+        }
     }
 
     /** Whether another node is known to have the same bootstrap record, which makes it final (protocol.md F4). */

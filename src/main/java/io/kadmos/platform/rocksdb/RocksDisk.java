@@ -150,6 +150,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
                 case LARGE_VALUES -> DiskIdentity.LARGE_VALUES_FORMAT;
                 case VALUE_FILES -> DiskIdentity.VALUE_FILES_FORMAT;
                 case TRANSACTIONS -> DiskIdentity.TRANSACTIONS_FORMAT;
+                case SLOT_PREFIXES -> DiskIdentity.SLOT_PREFIXES_FORMAT;
             });
             store.useBlobFiles();
             if (usesFiles && allowsValueFiles) {

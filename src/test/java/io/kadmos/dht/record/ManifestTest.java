@@ -3,10 +3,11 @@ package io.kadmos.dht.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
-import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
+import org.junit.jupiter.api.Test;
 
 class ManifestTest {
 
@@ -37,7 +38,7 @@ class ManifestTest {
     void onlyUploadRecordsAndChunksBelongToAnUpload() {
         assertThat(UploadId.of(UPLOAD.recordKey())).contains(UPLOAD);
         assertThat(UploadId.of(UPLOAD.chunkKey(7))).contains(UPLOAD);
-        assertThat(UploadId.of(Key.idempotencyRecord(new OpId(1, 2).hex(), _ -> true))).isEmpty();
+        assertThat(UploadId.of(Key.idempotencyRecord(new OpId(1, 2).hex(), new IdPrefix(1, 0)))).isEmpty();
         assertThat(UploadId.of(Key.of("\0u" + "z".repeat(40)))).isEmpty();
         assertThat(UploadId.of(Key.of("uu" + UPLOAD))).isEmpty();
     }

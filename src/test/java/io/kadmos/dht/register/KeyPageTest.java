@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
+import org.junit.jupiter.api.Test;
 
 class KeyPageTest {
 
-    private static final Key IDEMPOTENCY_RECORD = Key.idempotencyRecord("01", id -> true);
+    private static final Key IDEMPOTENCY_RECORD = Key.idempotencyRecord("01", new IdPrefix(1, 0));
     private static final List<Key> RANGE = Stream.of(Key.of("a"), Key.of("b"), IDEMPOTENCY_RECORD).sorted(Key.BY_ID)
             .toList();
 

@@ -10,10 +10,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
@@ -35,6 +34,8 @@ import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.FakeLoop;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the index always has exactly one entry for each row, except for idempotency records, which have none. */
 class KeyIndexTest {
@@ -54,7 +55,7 @@ class KeyIndexTest {
         Rows rows = start();
         for (int i = 0; i < STEPS; i++) {
             Key key = random.nextInt(20) == 0
-                    ? Key.idempotencyRecord("write", _ -> true)
+                    ? Key.idempotencyRecord("write", new IdPrefix(1, 0))
                     : Key.of("key-" + random.nextInt(KEYS));
             switch (random.nextInt(14)) {
                 case 0, 1, 2, 3 -> store(rows, key, record(random.nextInt(100), false));

@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 final class DamagedKeysTest {
 
@@ -25,7 +26,7 @@ final class DamagedKeysTest {
 
     @Test
     void readsTheKeyOfAnIdempotencyRecordWhichNoPathNames() {
-        Key idempotencyRecord = Key.idempotencyRecord("b", _ -> true);
+        Key idempotencyRecord = Key.idempotencyRecord("b", new IdPrefix(1, 0));
         assertThat(parse(new JsonMapper().writeValueAsString(Map.of("keys", List.of(idempotencyRecord.text())))))
                 .isEqualTo(List.of(idempotencyRecord));
     }

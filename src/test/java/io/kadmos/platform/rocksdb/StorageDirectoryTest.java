@@ -104,8 +104,8 @@ final class StorageDirectoryTest {
     @Test
     void refusesANewerFormat() throws IOException {
         claimed("kadmos", "alice");
-        edit(text -> text.replace("format=1", "format=5"));
-        assertRefused("format 5 is unknown");
+        edit(text -> text.replace("format=1", "format=6"));
+        assertRefused("format 6 is unknown");
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.SimulationOptions;
@@ -38,16 +39,23 @@ public final class Releases {
     public enum Release {
         /** A version without features. */
         OLD,
+        /** Version 0.6.0, as far as its features go. */
+        WITHOUT_SLOT_PREFIXES,
         /** This version without any feature setting. */
         NEW,
-        /** This version with a value limit above 1 MiB, and transactions. */
+        /** This version with a value limit above 1 MiB, and transactions. It requests slot prefixes in vain. */
         OPTED_IN;
 
         public NodeProfile profile() {
             return switch (this) {
                 case OLD -> NodeProfile.NONE;
+                case WITHOUT_SLOT_PREFIXES -> new NodeProfile(
+                        FeatureSet.of(Feature.LARGE_VALUES, Feature.BALANCED_PLACEMENT, Feature.VALUE_FILES,
+                                Feature.TRANSACTIONS, Feature.LEASE_GUARDS),
+                        NodeProfile.DEFAULT.requested(), FeatureSet.NONE, null);
                 case NEW -> NodeProfile.DEFAULT;
-                case OPTED_IN -> NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES).requesting(Feature.TRANSACTIONS);
+                case OPTED_IN -> NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES).requesting(Feature.TRANSACTIONS)
+                        .requesting(Feature.SLOT_PREFIXES);
             };
         }
     }

@@ -123,8 +123,7 @@ class LateRetryTest {
     private Stream<StoredRecord> idempotencyRecords() {
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id());
         return writes.stream()
-                .map(write -> Key.idempotencyRecord(write.op().hex(),
-                        id -> SimulationOptions.FEW_SLOTS.slotOf(id).equals(slot)))
+                .map(write -> Key.idempotencyRecord(write.op().hex(), SimulationOptions.FEW_SLOTS.prefix(slot)))
                 .flatMap(idempotencyRecord -> three.cluster().machines().stream()
                         .map(machine -> three.cluster().durable(machine, idempotencyRecord)))
                 .flatMap(Optional::stream);

@@ -112,6 +112,36 @@ final class FeatureGateTest {
         })).isEqualTo(Ending.HELD);
     }
 
+    @Test
+    void slotPrefixesStayOffIfOneInitialMemberLackedThem() {
+        for (int old : List.of(0, 1, 2)) {
+            assertThat(ScriptedScenario.runFromBootstrap(SimulationOptions.calm(1, 3), script -> {
+                script.cluster().nodes().releases().choose(Release.WITHOUT_SLOT_PREFIXES, old);
+                script.bootAll();
+                script.untilReady();
+                optIn(script);
+                script.pass(LONG_WHILE);
+
+                assertThat(status(script, 0).features())
+                        .contains(new NodeStatus.FeatureState(Feature.SLOT_PREFIXES, false, List.of()));
+            })).isEqualTo(Ending.HELD);
+        }
+    }
+
+    @Test
+    void onlyANodeWithSlotPrefixesJoinsANewCluster() {
+        assertThat(ScriptedScenario.run(SimulationOptions.calm(1, 3).withSpares(1, 3), script -> {
+            script.cluster().nodes().releases().choose(Release.WITHOUT_SLOT_PREFIXES, SPARE);
+            script.boot(SPARE);
+            script.pass(LONG_WHILE);
+            script.expect(isReady(SPARE).not());
+
+            restartAs(script, Release.NEW, SPARE);
+
+            assertThat(script.machine(SPARE).node().orElseThrow().isOn(Feature.SLOT_PREFIXES)).isTrue();
+        })).isEqualTo(Ending.HELD);
+    }
+
     private static void optIn(ScriptedScenario script) {
         restartAs(script, Release.OPTED_IN, 0, 1, 2);
         script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));

@@ -62,6 +62,9 @@ enum Mutant {
     /** A replaced disk switches an upgraded cluster to the new format. */
     NEW_DISK_SWITCHES_FORMAT(Shape.NEW_DISKS_AFTER_UPGRADE, "membership.bootstrap.NewDiskSwitchesFormatMutant",
             "membership.bootstrap.Bootstrap#learn"),
+    /** An opt-in changes the keys of idempotency records. */
+    OPT_IN_MOVES_RECORDS(Shape.RETRIED_ACROSS_THE_OPT_IN, "storage.OptInMovesRecordsMutant",
+            "storage.NodeMetadata#bootstrapRecord"),
     /** A corrupt row accepts any ballot, as if it had promised nothing. */
     CORRUPT_WITHOUT_PROMISE(Shape.PROMISE_LOST_WITH_A_ROW, "storage.CorruptWithoutPromiseMutant",
             "storage.Row#corrupt"),

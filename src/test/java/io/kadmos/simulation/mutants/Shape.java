@@ -162,6 +162,8 @@ public enum Shape {
     ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
     /** An upgraded cluster gets a new disk and a new node. */
     NEW_DISKS_AFTER_UPGRADE(UpgradeScenarios::newDisksAfterTheUpgrade),
+    /** A write is retried while an upgraded cluster opts in to all features. */
+    RETRIED_ACROSS_THE_OPT_IN(UpgradeScenarios::retriedAcrossTheOptIn),
     /** Members forget a decision in a crash. */
     DECREE_LOST(ReconfigurationScenarios::decreeLost),
     /** Two members propose different reconfigurations concurrently. */

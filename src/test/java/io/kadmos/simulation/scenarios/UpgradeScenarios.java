@@ -6,7 +6,15 @@ import static io.kadmos.simulation.script.Facts.isSettled;
 import java.time.Duration;
 import java.util.function.Consumer;
 
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Releases;
 import io.kadmos.simulation.cluster.Releases.Release;
@@ -14,6 +22,7 @@ import io.kadmos.simulation.cluster.SimulatedNodes;
 import io.kadmos.simulation.cluster.Topology;
 import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Fact;
+import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Scripted scenarios in which a cluster that an older version bootstrapped is upgraded (protocol.md U1 to U4). */
@@ -67,6 +76,36 @@ public final class UpgradeScenarios {
             script.boot(MACHINES);
             keepsOldFormat(script, "a node was added");
         });
+    }
+
+    /** A write is retried through every gateway after each step of an upgrade with all opt-ins. */
+    public static Ending retriedAcrossTheOptIn(long seed) {
+        return onOldCluster(seed, script -> {
+            for (int write = 0; write <= WriteHistory.REMEMBERED; write++) {
+                putKeyed(script, 0, write);
+            }
+            retryFirstWrite(script);
+            restartAs(script, Release.OPTED_IN, 0, 1, 2);
+            script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
+            retryFirstWrite(script);
+            restartAs(script, Release.OPTED_IN, 1);
+            retryFirstWrite(script);
+        });
+    }
+
+    private static void retryFirstWrite(ScriptedScenario script) {
+        for (int gateway = 0; gateway < MACHINES; gateway++) {
+            putKeyed(script, gateway, 0);
+            script.mustRead(gateway, "write-" + WriteHistory.REMEMBERED);
+        }
+    }
+
+    private static void putKeyed(ScriptedScenario script, int gateway, int write) {
+        Mutation put = new Mutation(new OpId(1, write), Conditions.NONE,
+                new Mutation.Effect.Put(Scenario.body("write-" + write), null));
+        WriteOutcome outcome = script.reply(script.machine(gateway).node().orElseThrow().write(Key.of(script.key()),
+                put, Call.within(LONG_WHILE)));
+        script.expect(new Fact("write " + write + " is acknowledged", _ -> outcome instanceof Written));
     }
 
     public static void restartAs(ScriptedScenario script, Release release, int... machines) {

@@ -6,10 +6,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.record.Version;
@@ -56,8 +58,21 @@ public record GatewayContext(SlotTable table, MemberLookup kademlia, PreferredMe
 
     /** A new upload ID whose upload record is in the slot of a key (protocol.md L1). */
     public UploadId newUploadId(Key key) {
-        Slot slot = table.slotOf(key);
-        return UploadId.of(version(), id -> table.space().slotOf(id).equals(slot));
+        return UploadId.of(version(), slotPrefix(key));
+    }
+
+    /**
+     * The key of the idempotency record of a write to a key whose configuration is known (protocol.md R19). In an
+     * upgraded cluster this takes thousands of hashes, so callers should keep the result.
+     */
+    public Key idempotencyRecord(Key key, OpId op) {
+        return table.bootstrapFeatures().contains(Feature.SLOT_PREFIXES)
+                ? Key.idempotencyRecord(op.hex(), slotPrefix(key))
+                : Key.searchIdempotencyRecord(op.hex(), slotPrefix(key));
+    }
+
+    private IdPrefix slotPrefix(Key key) {
+        return table.space().prefix(table.slotOf(key));
     }
 
     /** A new HLC timestamp. The clock never returns the same timestamp twice (protocol.md R1). */

@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.coordinator.read.ReadRun;
@@ -79,8 +78,7 @@ final class IdempotencyRecords {
 
     /** The key of an idempotency record. It is in the same slot as the client's key, so both have the same members. */
     private Key idempotencyRecord(OpId op) {
-        Slot slot = gateway.table().slotOf(key);
-        return Key.idempotencyRecord(op.hex(), id -> gateway.table().space().slotOf(id).equals(slot));
+        return gateway.idempotencyRecord(key, op);
     }
 
     private void run(Key idempotencyRecord, Operation operation, Consumer<Resolution> done) {
