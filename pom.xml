@@ -74,6 +74,8 @@
           simulations take about 10% less time.
         -->
         <heap.arguments>-XX:+UseParallelGC -XX:InitialRAMPercentage=5 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</heap.arguments>
+        <!-- Mockito attaches an agent, whose Byte Buddy may otherwise refuse a JDK that is newer than itself. -->
+        <mockito.arguments>-XX:+EnableDynamicAgentLoading -Dnet.bytebuddy.experimental=true</mockito.arguments>
         <!-- Tests that need more than a JDK, or minutes: the profile "long" runs them. -->
         <excludedGroups>long</excludedGroups>
         <!-- Tests provoke errors on purpose, so the nodes' logs go to target/*-reports instead of the console. -->
@@ -389,7 +391,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <argLine>@{argLine} ${heap.arguments} -XX:+EnableDynamicAgentLoading ${native.arguments}</argLine>
+                    <argLine>@{argLine} ${heap.arguments} ${mockito.arguments} ${native.arguments}</argLine>
                     <includes>
                         <include>**/*Test.java</include>
                     </includes>
@@ -402,7 +404,7 @@
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
                     <!-- The test JVM does too little work to benefit from the C2 compiler. -->
-                    <argLine>@{argLine} ${heap.arguments} -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading ${native.arguments}</argLine>
+                    <argLine>@{argLine} ${heap.arguments} -XX:TieredStopAtLevel=1 ${mockito.arguments} ${native.arguments}</argLine>
                     <includes>
                         <include>**/*IT.java</include>
                     </includes>
@@ -990,6 +992,24 @@
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <!-- The POM of helm-java expects the name arm64, which Java does not report on Linux. -->
+        <profile>
+            <id>linux-arm64</id>
+            <activation>
+                <os>
+                    <name>Linux</name>
+                    <arch>aarch64</arch>
+                </os>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>com.marcnuri.helm-java</groupId>
+                    <artifactId>linux-arm64</artifactId>
+                    <version>${helm-java.version}</version>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
         </profile>
         <!-- A test that is selected by name runs regardless of its tags, and prints to the console. -->
         <profile>

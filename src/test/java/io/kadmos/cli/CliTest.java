@@ -190,7 +190,8 @@ final class CliTest {
         assertThat(Invocation.of(node, "list").succeeded()).isEqualTo("a\\u001b[2J\\u009b\\u202eb\n");
         assertThat(Invocation.of(node, "list", "--json").json().text("key")).isEqualTo("a\u001b[2J\u009b\u202eb");
         String url = serve(exchange -> respond(exchange, 400, 0, "{\"detail\":\"\\u001b[2J\"}"));
-        assertThat(Invocation.of(Map.of("KADMOS_URL", url), "list").err()).isEqualTo("Error: \\u001b[2J\n");
+        assertThat(Invocation.of(Map.of("KADMOS_URL", url), "list").err())
+                .isEqualTo("Error: \\u001b[2J" + System.lineSeparator());
     }
 
     @ParameterizedTest

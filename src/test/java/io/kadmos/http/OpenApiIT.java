@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 import org.springframework.core.io.ClassPathResource;
 
 import io.kadmos.access.TestIssuer;
@@ -256,6 +257,7 @@ final class OpenApiIT {
 
     /** The node checks its free disk space only periodically. */
     private void askOneWithAFullDisk(Path directory) throws InterruptedException {
+        RocksDB.loadLibrary(); // or the node loads it from the directory, which Windows then cannot delete
         try (RunningGateway gateway = RunningGateway.start("--kadmos.storage.engine=rocksdb",
                 "--kadmos.node.data-dir=" + directory, "--kadmos.storage.high-watermark=0%")) {
             long deadline = System.nanoTime() + TIMEOUT.toNanos();

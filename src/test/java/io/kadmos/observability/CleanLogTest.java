@@ -35,7 +35,7 @@ final class CleanLogTest {
     void aLineOfTextIsOneLine() {
         Logger logger = logger(text());
         logger.warn("peer {} says {}", FORGED, 7);
-        assertThat(written.toString(UTF_8)).isEqualTo("WARN peer " + SHOWN + " says 7\n");
+        assertThat(written.toString(UTF_8)).isEqualTo("WARN peer " + SHOWN + " says 7" + System.lineSeparator());
     }
 
     @Test
@@ -64,7 +64,7 @@ final class CleanLogTest {
         Logger logger = logger(text());
         CleanAppender.install(context);
         logger.warn("once");
-        assertThat(written.toString(UTF_8)).isEqualTo("WARN once\n");
+        assertThat(written.toString(UTF_8)).isEqualTo("WARN once" + System.lineSeparator());
     }
 
     @ParameterizedTest

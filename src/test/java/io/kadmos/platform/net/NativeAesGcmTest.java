@@ -10,6 +10,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -23,6 +24,7 @@ import io.kadmos.dht.runtime.AesGcm;
 @EnabledOnOs({OS.LINUX, OS.MAC})
 @DisabledIfSystemProperty(named = "java.runtime.name", matches = "Java\\(TM\\).*",
         disabledReason = "Oracle's JDK accepts only signed cipher providers")
+@DisabledIf(value = "org.rocksdb.util.Environment#isMuslLibc", disabledReason = "the library needs glibc")
 class NativeAesGcmTest {
 
     private static final int OFFSET = 20;

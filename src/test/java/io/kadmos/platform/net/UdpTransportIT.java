@@ -18,7 +18,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,11 +90,31 @@ final class UdpTransportIT {
         }
     }
 
-    /** A socket without offload stands for an older node, and shows what is on the wire. */
-    @ParameterizedTest
-    @CsvSource({"127.0.0.1, 127.0.0.1", "::, 127.0.0.1", "::, ::1"})
+    @Test
     @EnabledOnOs(OS.LINUX)
-    void batchesKeepTheBoundariesAndTheOrderOfDatagrams(String bound, String host) throws Exception {
+    void batchesKeepTheBoundariesAndTheOrderOfDatagrams() throws Exception {
+        assertBatchesArriveIntact("127.0.0.1", "127.0.0.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1", "::1"})
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    @EnabledIf("hasIpv6")
+    void batchesKeepTheBoundariesAndTheOrderOnAnIpv6Socket(String host) throws Exception {
+        assertBatchesArriveIntact("::", host);
+    }
+
+    static boolean hasIpv6() {
+        try (DatagramSocket _ = new DatagramSocket(0, InetAddress.ofLiteral("::1"))) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** A socket without offload stands for an older node, and shows what is on the wire. */
+    private void assertBatchesArriveIntact(String bound, String host) throws Exception {
         InetAddress address = InetAddress.ofLiteral(host);
         Endpoint here = Endpoint.of(address.getAddress(), FreePorts.draw());
         List<Integer> sizes = List.of(1_400, 1_400, 1_400, 1_300, 1_300, 8_800, 1_400, 1_400, 50);
@@ -154,6 +176,8 @@ final class UdpTransportIT {
 
     /** Covers IPv6-only machines, and clusters that also contain dual-stack machines. */
     @Test
+    @Tag("long")
+    @EnabledIf("hasIpv6")
     void speaksIpv6AndIpv4OnOneSocket() throws Exception {
         int port = FreePorts.draw();
         InetAddress wildcard = InetAddress.ofLiteral("::");
