@@ -78,8 +78,15 @@ public final class RocksLibrary {
             }
         }
         throw new StorageException("cannot load the native library of RocksDB from " + String.join(" or ", failures)
-                + ": the data directory or the temporary directory must be writable and not mounted noexec;"
-                + " choose another temporary directory with java -Djava.io.tmpdir=DIRECTORY");
+                + ": " + advice(failures));
+    }
+
+    /** What the operator must do about the failures to load the library. */
+    static String advice(List<String> failures) {
+        return failures.stream().anyMatch(failure -> failure.contains("libstdc++"))
+                ? "the C++ standard library must be installed: the package libstdc++ on Alpine, or libstdc++6 on Debian"
+                : "the data directory or the temporary directory must be writable and not mounted noexec;"
+                        + " choose another temporary directory with java -Djava.io.tmpdir=DIRECTORY";
     }
 
     private static Optional<URL> bundled() {
@@ -103,7 +110,8 @@ public final class RocksLibrary {
         } catch (RuntimeException | UnsatisfiedLinkError e) { // RocksDB declares no exception of its own
             throw new StorageException("cannot load the native library of RocksDB on " + System.getProperty("os.name")
                     + " " + System.getProperty("os.arch") + ": " + e.getMessage() + "; a library for this platform"
-                    + " must be in the jar or on java.library.path, or use kadmos.storage.engine=memory");
+                    + " must be in the jar or on java.library.path, or use kadmos.storage.engine=memory"
+                    + (Environment.isWindows() ? "; on Windows for Arm, use a JDK for x64" : ""));
         }
     }
 
