@@ -289,7 +289,7 @@ lifecycleHooks: {}
 # The default preStop sleep, which lets proxies notice that the pod is terminating.
 preStopSleepSeconds: 5
 
-# The defaults satisfy the restricted Pod Security Standard.
+# The defaults satisfy the restricted Pod Security Standard. On OpenShift, set the three IDs to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001

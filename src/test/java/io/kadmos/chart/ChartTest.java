@@ -20,6 +20,7 @@ import io.kubernetes.client.openapi.models.V1Role;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSetSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -97,6 +98,16 @@ final class ChartTest {
         expectRestricted(test.getSpec());
         assertThat(test.getSpec().getContainers().getFirst().getArgs().getFirst())
                 .contains("ask kadmos-headless 9080 GET /actuator/health/readiness", "ask kadmos 8080 PUT");
+    }
+
+    @Test
+    void leavesTheIdsToOpenShiftIfTheyAreNull(@TempDir Path directory) throws IOException {
+        Path values = Files.writeString(directory.resolve("openshift.yaml"),
+                "podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}");
+        Path chart = directory.resolve("chart");
+        RenderedChart.withHooks(chart, Map.of());
+        assertThat(RenderedChart.command(chart).withValuesFile(values).call())
+                .contains("kind: Job", "runAsNonRoot: true").doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
     }
 
     private static void expectRestricted(V1PodSpec pod) {
