@@ -95,45 +95,31 @@ services:
         fi
     healthcheck: { disable: true }
 
+  # The option z lets a container read a mounted file under SELinux.
   prometheus:
     profiles: [observability]
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.5
     ports: ["${KADMOS_HOST:-127.0.0.1}:9090:9090"]
     volumes:
-      - ./charts/kadmos/files/prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ./charts/kadmos/files/alerts.yml:/etc/prometheus/alerts.yml:ro
+      - ./charts/kadmos/files/prometheus.yml:/etc/prometheus/prometheus.yml:ro,z
+      - ./charts/kadmos/files/alerts.yml:/etc/prometheus/alerts.yml:ro,z
       - prometheus:/prometheus
     depends_on: [kadmos-1]
 
   # No login, because it is meant for local use.
   grafana:
     profiles: [observability]
-    image: grafana/grafana:12.1.1
+    image: grafana/grafana:12.4.15
     ports: ["${KADMOS_HOST:-127.0.0.1}:3000:3000"]
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /dashboards/kadmos.json
     volumes:
-      - ./charts/kadmos/files/dashboard.json:/dashboards/kadmos.json:ro
-    configs:
-      - source: grafana-prometheus
-        target: /etc/grafana/provisioning/datasources/prometheus.yml
-      - source: grafana-dashboards
-        target: /etc/grafana/provisioning/dashboards/kadmos.yml
+      - ./charts/kadmos/files/dashboard.json:/dashboards/kadmos.json:ro,z
+      - ./src/dist/grafana/datasources.yml:/etc/grafana/provisioning/datasources/prometheus.yml:ro,z
+      - ./src/dist/grafana/dashboards.yml:/etc/grafana/provisioning/dashboards/kadmos.yml:ro,z
     depends_on: [prometheus]
-
-configs:
-  grafana-prometheus:
-    content: |
-      apiVersion: 1
-      datasources:
-        - { name: Prometheus, type: prometheus, url: "http://prometheus:9090", isDefault: true }
-  grafana-dashboards:
-    content: |
-      apiVersion: 1
-      providers:
-        - { name: Kadmos, type: file, options: { path: /dashboards } }
 
 volumes:
   data-1:

@@ -92,7 +92,8 @@ final class ComposeIT {
     void configuresItsObservers() throws Exception {
         Run config = run("--profile", "observability", "config");
         assertThat(config.output()).contains("/charts/kadmos/files/prometheus.yml",
-                "/charts/kadmos/files/alerts.yml", "/charts/kadmos/files/dashboard.json");
+                "/charts/kadmos/files/alerts.yml", "/charts/kadmos/files/dashboard.json",
+                "/src/dist/grafana/datasources.yml", "/src/dist/grafana/dashboards.yml");
     }
 
     /**
