@@ -28,7 +28,7 @@ jobs:
       - run: ./.github/run-readme.ps1 -Shell ${{ matrix.shell }}
         shell: pwsh
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.os }}
           path: target/*-reports

@@ -23,7 +23,7 @@ jobs:
           java-version: 25
       - run: .ci/run searches
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: search-reports
           path: target/*-reports

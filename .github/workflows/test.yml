@@ -20,7 +20,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
       # The runner's JDK links to files outside its directory, such as its trust store, which the container lacks.
@@ -36,7 +36,7 @@ jobs:
           --volume "$PWD:/kadmos" --workdir /kadmos --env LANG=C.UTF-8
           buildpack-deps:bookworm sh -c 'git config --global safe.directory /kadmos && .ci/run'
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: target/*-reports
