@@ -70,6 +70,11 @@ record DemoLayout(Path directory, DemoOptions options, String secret, DemoFile s
         return stored.cluster();
     }
 
+    /** Whether a version up to 0.4.0, which had no transactions, created this demo. */
+    boolean isOld() {
+        return !cluster().equals(CLUSTER);
+    }
+
     /** The scale of one node. A node that is added later counts at least the nodes before it. */
     NodeScale scale(int number) {
         int size = Math.max(nodes, number);
@@ -78,7 +83,7 @@ record DemoLayout(Path directory, DemoOptions options, String secret, DemoFile s
                 lengthened(usual.pingInterval(), size), usual.missedPings(), lengthened(usual.introductionAge(), size),
                 usual.lonelyBackoffMin(), usual.lonelyBackoffMax(), lengthened(usual.seedInterval(), size),
                 usual.bootstrapInterval(), lengthened(usual.probeInterval(), size));
-        return new NodeScale(cluster().equals(CLUSTER) ? SLOTS : SlotSpace.DEFAULT, lengthened(TICK, size), membership,
+        return new NodeScale(isOld() ? SlotSpace.DEFAULT : SLOTS, lengthened(TICK, size), membership,
                 MAX_BALLAST_BYTES);
     }
 

@@ -50,9 +50,25 @@ final class DemoNodes implements AutoCloseable {
         return isClosed;
     }
 
-    /** Starts the nodes of the layout, one after the other. */
+    /**
+     * Starts the nodes of the layout, one after the other. Creating a database takes a dozen syncs, and running nodes
+     * sync what they learn about each new node. So most databases are created while the first node is still alone. The
+     * other nodes then arrive in quick succession, and one sync covers many of them.
+     */
     synchronized void startAll() {
-        while (nodes.size() < layout.nodes() && !isClosed) {
+        try {
+            startUpTo(1);
+            for (int number = DemoOptions.GATEWAYS + 1; number <= layout.nodes() && !isClosed; number++) {
+                launcher.prepare(number);
+            }
+            startUpTo(layout.nodes());
+        } finally {
+            launcher.closePrepared();
+        }
+    }
+
+    private void startUpTo(int last) {
+        while (nodes.size() < last && !isClosed) {
             DemoNode node = append();
             node.start();
             if (node.hasGateway()) {

@@ -1,5 +1,7 @@
 package io.kadmos.demo;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ import io.kadmos.config.node.NodeScale;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.wiring.BareNode;
 import io.kadmos.dht.node.Node;
+import io.kadmos.dht.runtime.Disk;
 
 /**
  * Starts the nodes of the demo: a node with a gateway in a Spring context of its own, and any other as a
@@ -33,6 +36,8 @@ final class NodeLauncher {
     private final DemoLayout layout;
     private final Class<?> application;
     private final Function<String, DemoController> controllers;
+    /** The nodes that are open but not started, by their number. */
+    private final Map<Integer, BareNode> prepared = new HashMap<>();
     private volatile @Nullable Shared shared;
 
     /** The function creates the controller for the gateway with a given name. */
@@ -40,6 +45,22 @@ final class NodeLauncher {
         this.layout = layout;
         this.application = application;
         this.controllers = controllers;
+    }
+
+    /** Opens a node without a gateway ahead of its launch. */
+    void prepare(int number) {
+        BareNode bare = open(number);
+        prepared.put(number, bare);
+        if (!layout.isOld()) {
+            // Otherwise all nodes do this at once during the bootstrap, and the queue of syncs looks like a stall.
+            bare.raiseFormat(Disk.Format.TRANSACTIONS);
+        }
+    }
+
+    /** Closes the nodes that were prepared but not launched. */
+    void closePrepared() {
+        prepared.values().forEach(BareNode::close);
+        prepared.clear();
     }
 
     /** Starts a node and waits until it runs, which is before it is ready. */
@@ -68,12 +89,17 @@ final class NodeLauncher {
     }
 
     private Launched withoutGateway(int number) {
+        BareNode bare = Objects.requireNonNullElseGet(prepared.remove(number), () -> open(number));
+        bare.start();
+        return new Launched(bare.node(), bare::close);
+    }
+
+    private BareNode open(int number) {
         Shared gateway = Objects.requireNonNull(shared);
         MutablePropertySources sources = new MutablePropertySources(gateway.settings());
         sources.addFirst(new MapPropertySource("demo", layout.settings(number)));
         KadmosSettings settings = new Binder(ConfigurationPropertySources.from(sources),
                 new PropertySourcesPlaceholdersResolver(sources)).bindOrCreate("kadmos", KadmosSettings.class);
-        BareNode bare = new BareNode(settings, layout.scale(number), gateway.build());
-        return new Launched(bare.node(), bare::close);
+        return new BareNode(settings, layout.scale(number), gateway.build());
     }
 }

@@ -17,6 +17,7 @@ import io.kadmos.config.settings.ReloadTimer;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.dht.runtime.Disk;
 import io.kadmos.lifecycle.FatalDisk;
 import io.kadmos.lifecycle.NodeLifecycle;
 import io.kadmos.platform.net.UdpTransport;
@@ -31,14 +32,38 @@ public final class BareNode implements AutoCloseable {
     /** What closes each part, the latest part first. */
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private final Node node;
+    private final KadmosSettings settings;
+    private final VertxEventLoop loop;
+    private final NodeStorage storage;
+
+    /** Opens the node's disk and socket. After a failure, nothing remains open. */
+    public BareNode(KadmosSettings settings, NodeScale scale, @Nullable BuildProperties build) {
+        this.settings = settings;
+        try {
+            HeapShares shares = HeapShares.smallest();
+            RandomGenerator random = new SecureRandom();
+            loop = VertxEventLoop.start(_ -> {}); // the loop logs a bug, and there is no meter to count it
+            closers.push(loop::close);
+            storage = NodeStorage.open(settings, shares, scale, loop, random, FatalDisk::halt);
+            closers.push(storage::close);
+            node = wire(scale, shares, random, build);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Raises the format of the data directory before the node needs that format. */
+    public void raiseFormat(Disk.Format format) {
+        loop.execute(() -> storage.disk().raiseFormat(format));
+    }
 
     /** Starts the node and waits until it runs. After a failure, nothing remains open. */
-    public BareNode(KadmosSettings settings, NodeScale scale, @Nullable BuildProperties build) {
+    public void start() {
         try {
-            node = wire(settings, scale, build);
             NodeLifecycle lifecycle = new NodeLifecycle(node, "node " + settings.node().name());
             closers.push(lifecycle::close);
-            watchPolicies(settings);
+            watchPolicies();
             lifecycle.start();
         } catch (RuntimeException e) {
             close();
@@ -46,14 +71,8 @@ public final class BareNode implements AutoCloseable {
         }
     }
 
-    private Node wire(KadmosSettings settings, NodeScale scale, @Nullable BuildProperties build) {
+    private Node wire(NodeScale scale, HeapShares shares, RandomGenerator random, @Nullable BuildProperties build) {
         NodeConfiguration beans = new NodeConfiguration(Optional.of(scale));
-        HeapShares shares = HeapShares.smallest();
-        RandomGenerator random = new SecureRandom();
-        VertxEventLoop loop = VertxEventLoop.start(_ -> {}); // the loop logs a bug, and there is no meter to count it
-        closers.push(loop::close);
-        NodeStorage storage = NodeStorage.open(settings, shares, scale, loop, random, FatalDisk::halt);
-        closers.push(storage::close);
         Addresses addresses = beans.addresses(settings);
         UdpTransport transport = beans.transport(settings, addresses, loop);
         closers.push(transport::close);
@@ -65,7 +84,7 @@ public final class BareNode implements AutoCloseable {
     }
 
     /** Replicas count and evict by the policies. */
-    private void watchPolicies(KadmosSettings settings) {
+    private void watchPolicies() {
         PolicyConfiguration.read(settings).ifPresent(policies -> {
             double reserve = settings.storage().cacheReserve().fraction();
             ReloadTimer timer = new ReloadTimer();
