@@ -16,27 +16,34 @@ import org.junit.jupiter.api.Test;
 final class ModelIT {
 
     private static final Long SEED = Long.getLong("model.seed");
+    private static final long FIRST_SEEDS = 20;
 
     @Test
     void fixedSeedsBreakNoRule() {
-        search(0, Duration.ofMinutes(1));
+        search(0, FIRST_SEEDS, Duration.ZERO);
+    }
+
+    @Test
+    @Tag("long")
+    void moreFixedSeedsBreakNoRule() {
+        search(FIRST_SEEDS, 1, Duration.ofMinutes(1));
     }
 
     @Test
     @Tag("long")
     @Tag("search")
     void freshSeedsBreakNoRule() {
-        search(System.currentTimeMillis() * 1_000, Duration.ofMinutes(Long.getLong("model.minutes", 5)));
+        search(System.currentTimeMillis() * 1_000, 1, Duration.ofMinutes(Long.getLong("model.minutes", 5)));
     }
 
-    private static void search(long start, Duration time) {
+    private static void search(long start, long minSeeds, Duration minTime) {
         long first = SEED == null ? start : SEED;
         long seed = first;
         try (Search search = new Search()) {
-            long deadline = System.nanoTime() + time.toNanos();
+            long deadline = System.nanoTime() + minTime.toNanos();
             do {
                 search.run(seed++).ifPresent(failure -> fail("%s", search.shrink(failure)));
-            } while (SEED == null && System.nanoTime() - deadline < 0);
+            } while (SEED == null && (seed - first < minSeeds || System.nanoTime() - deadline < 0));
             System.out.println((seed - first) + " seeds from " + first + " passed: " + search.responses());
             assertThat(search.responses()).isNotEmpty();
         }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("it keeps every core busy by itself")
 class SimulationTest {
 
+    private static final long FIRST_SEEDS = 20;
     private static final long FIXED_SEEDS = 100;
     /** A build tries this many fresh seeds, or as many as fit in its time. */
     private static final long DEFAULT_SEEDS = 500;
@@ -47,8 +48,13 @@ class SimulationTest {
 
     @Test
     void fixedSeedsPass() {
-        check("fixed seeds",
-                new SeedRuns(Simulation::run).of(chosenOr(LongStream.rangeClosed(1, FIXED_SEEDS).boxed().toList())));
+        checkFixed(1, FIRST_SEEDS);
+    }
+
+    @Test
+    @Tag("long")
+    void moreFixedSeedsPass() {
+        checkFixed(FIRST_SEEDS + 1, FIXED_SEEDS);
     }
 
     @Test
@@ -80,6 +86,11 @@ class SimulationTest {
             }
         }
         return sum.getValue();
+    }
+
+    private static void checkFixed(long first, long last) {
+        check("fixed seeds from " + first,
+                new SeedRuns(Simulation::run).of(chosenOr(LongStream.rangeClosed(first, last).boxed().toList())));
     }
 
     private static void check(String what, SeedRuns runs) {
