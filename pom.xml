@@ -395,6 +395,12 @@
                     <includes>
                         <include>**/*Test.java</include>
                     </includes>
+                    <properties>
+                        <!-- An endless loop in a simulation ignores the interrupt of a timeout. -->
+                        <configurationParameters>
+                            junit.jupiter.execution.timeout.thread.mode.default = separate_thread
+                        </configurationParameters>
+                    </properties>
                 </configuration>
             </plugin>
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs seeds of the model: the first ones in every build, and fresh ones in the longer search. {@code -Dmodel.seed=N}
@@ -32,6 +34,7 @@ final class ModelIT {
     @Test
     @Tag("long")
     @Tag("search")
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
     void freshSeedsBreakNoRule() {
         search(System.currentTimeMillis() * 1_000, 1, Duration.ofMinutes(Long.getLong("model.minutes", 5)));
     }

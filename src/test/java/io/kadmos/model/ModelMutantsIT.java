@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +16,7 @@ import io.kadmos.simulation.mutants.MutantLoader;
 /** Tests the model itself: it must find each of the {@link Mutations}, with a rule that begins as listed. */
 @Tag("long")
 @Tag("search")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 final class ModelMutantsIT {
 
     /** Tried after the known seed, whose meaning changes with the generator. */

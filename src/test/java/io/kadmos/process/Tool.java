@@ -4,15 +4,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** A local program that a test requires. If it is missing, the test is skipped with a message. */
 record Tool(Path path) {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     /** Finds the program on the PATH. */
     static Tool named(String name) {
@@ -27,9 +29,16 @@ record Tool(Path path) {
     Result run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(path.toString()));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Result(process.waitFor(), output);
+        Path log = Files.createTempFile("tool", ".log");
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        try (Script running = new Script(process, log)) {
+            if (!process.waitFor(TIMEOUT)) {
+                throw new AssertionError(command + " does not end:\n" + running.output());
+            }
+            return new Result(process.exitValue(), running.output());
+        } finally {
+            Files.delete(log);
+        }
     }
 
     /** The exit status and output of a run. */

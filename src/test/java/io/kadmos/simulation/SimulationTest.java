@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
@@ -59,6 +61,7 @@ class SimulationTest {
 
     @Test
     @Tag("long")
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
     void freshSeedsPass() throws IOException {
         boolean isBuild = Long.getLong("simulation.minutes") == null;
         long first = Long.getLong("simulation.seed", isBuild ? seedOfSources() : System.nanoTime() >>> 10);

@@ -3,9 +3,11 @@ package io.kadmos.simulation.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.load.OpenLoad.Tally;
@@ -16,6 +18,7 @@ import io.kadmos.simulation.load.OpenLoad.Tally;
  */
 @Tag("long")
 @Tag("search")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 class LargestClusterTest {
 
     static final int NODES = 250;

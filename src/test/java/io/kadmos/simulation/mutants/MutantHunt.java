@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +18,7 @@ import io.kadmos.simulation.script.Ending;
  * -Dsimulation.mutants=100000} starts at a seed derived from the clock. {@code -Dsimulation.mutant=SEAL_IGNORED}
  * searches for one mutant only, and {@code -Dsimulation.shape=ORDINARY} uses a different shape than the mutant's own.
  */
+@Timeout(value = 7, unit = TimeUnit.DAYS)
 class MutantHunt {
 
     private static final long DEFAULT_SEEDS = 10_000;

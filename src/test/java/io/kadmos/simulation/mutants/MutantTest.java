@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +18,7 @@ import io.kadmos.simulation.script.Ending;
 
 /** Tests that each mutant is caught within a few seeds, and that the unmodified protocol passes the same seed. */
 @Tag("seeds")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 class MutantTest {
 
     /** Every code change alters what a seed does, so the search continues for this many seeds after the known one. */
