@@ -34,7 +34,7 @@ final class CommandLineIT {
 
     @BeforeEach
     void define() {
-        cluster = new ProcessCluster(directory, List.of("a", "b", "c"), ProcessCluster.LONG_DEADLINE);
+        cluster = new ProcessCluster(directory, List.of("a", "b", "c"), ProcessCluster.LONG_DEADLINE).withFewSlots();
     }
 
     @AfterEach

@@ -25,7 +25,7 @@ final class DrainBesideDeadNodeIT {
     @Test
     void theDrainEndsAndTheNodeThatWasForceRemovedIsNotTrusted() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
-                "--kadmos.replication.replace-after=24h")) {
+                "--kadmos.replication.replace-after=24h").withFewSlots()) {
             cluster.form();
             cluster.awaitWhole();
             ProcessNode leaver = cluster.node("carol");

@@ -33,7 +33,7 @@ final class ListingAndFollowingIT {
     @Test
     void nothingIsMissedWhileNodesComeAndGo() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
-                ProcessCluster.LONG_DEADLINE)) {
+                ProcessCluster.LONG_DEADLINE).withFewSlots()) {
             cluster.form();
             List<String> keys = IntStream.range(100, 100 + KEYS).mapToObj(i -> "there/" + i).toList();
             write(cluster.node("alice"), keys);

@@ -25,6 +25,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<String> settings;
     private final List<Integer> seedPorts = new ArrayList<>();
     private final List<ProcessNode> nodes = new CopyOnWriteArrayList<>();
+    private boolean hasFewSlots;
 
     /** Defines a cluster with these initial members and additional settings for all nodes. Creates no nodes yet. */
     ProcessCluster(Path directory, List<String> initialMembers, String... settings) {
@@ -32,6 +33,12 @@ final class ProcessCluster implements AutoCloseable {
         this.settings = List.of(settings);
         this.initialMembers = initialMembers;
         initialMembers.forEach(_ -> seedPorts.add(FreePorts.draw()));
+    }
+
+    /** Applies {@link FewSlots} to the nodes that are added from now on. */
+    ProcessCluster withFewSlots() {
+        hasFewSlots = true;
+        return this;
     }
 
     /** Starts every initial member and waits until all are ready. */
@@ -75,6 +82,9 @@ final class ProcessCluster implements AutoCloseable {
         all.addAll(settings);
         all.addAll(List.of("--kadmos.peer.bind-host=127.0.0.1", "--kadmos.peer.seeds=" + seeds));
         ProcessNode node = new ProcessNode(directory.resolve(name), peerPort, all);
+        if (hasFewSlots) {
+            node.useFewSlots();
+        }
         nodes.add(node);
         return node;
     }

@@ -53,6 +53,7 @@ final class ProcessNode {
     private final int managementPort = FreePorts.draw();
     private final Map<String, String> environment = new HashMap<>();
     private int peerPort;
+    private boolean hasFewSlots;
     private volatile @Nullable Process process;
 
     /** Creates a node without starting it. The node is named after the directory, which holds its data and log. */
@@ -87,13 +88,22 @@ final class ProcessNode {
         return environment;
     }
 
+    /** Applies {@link FewSlots} to later starts from the packaged jar. */
+    void useFewSlots() {
+        hasFewSlots = true;
+    }
+
     void start() throws IOException {
         start(AotCache.options());
     }
 
     /** Starts the node with additional JVM options. */
     void start(List<String> options) throws IOException {
-        startFrom(jar(), options);
+        if (hasFewSlots) { // the AOT cache stays valid while the jar comes first
+            startWithClassPath(jar() + File.pathSeparator + FewSlots.installIn(directory.resolve("classes")), options);
+        } else {
+            startFrom(jar(), options);
+        }
     }
 
     /** Starts the node from another jar, such as that of a release. */
@@ -103,8 +113,11 @@ final class ProcessNode {
 
     /** Starts the node from the classes of the tests, some of which are replaced by those in a directory. */
     void startWithClasses(Path replacements, List<String> options) throws IOException {
-        start(options, List.of("--enable-native-access=ALL-UNNAMED", "-cp",
-                replacements + File.pathSeparator + System.getProperty("java.class.path"), Kadmos.class.getName()));
+        startWithClassPath(replacements + File.pathSeparator + System.getProperty("java.class.path"), options);
+    }
+
+    private void startWithClassPath(String classPath, List<String> options) throws IOException {
+        start(options, List.of("--enable-native-access=ALL-UNNAMED", "-cp", classPath, Kadmos.class.getName()));
     }
 
     private void start(List<String> options, List<String> program) throws IOException {

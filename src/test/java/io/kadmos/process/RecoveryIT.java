@@ -26,7 +26,7 @@ final class RecoveryIT {
     @Test
     void slotsThatLostMostOfTheirDisksServeAgainWithWhatIsLeft() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
-                ProcessCluster.LONG_DEADLINE)) {
+                ProcessCluster.LONG_DEADLINE).withFewSlots()) {
             cluster.form();
             ProcessNode alice = cluster.node("alice");
             for (String key : KEYS) {

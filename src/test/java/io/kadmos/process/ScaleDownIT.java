@@ -29,7 +29,7 @@ final class ScaleDownIT {
     @Test
     void losesNothingWhenASetIsScaledDown() throws Exception {
         try (ApiServerDouble server = ApiServerDouble.start(directory.resolve("kubernetes"));
-                ProcessCluster cluster = new ProcessCluster(directory, PODS)) {
+                ProcessCluster cluster = new ProcessCluster(directory, PODS).withFewSlots()) {
             server.replicas(PODS.size());
             form(cluster, server);
             phase("a rolling restart", cluster, () -> restart(cluster.node("kadmos-3")));
