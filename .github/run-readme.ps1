@@ -1,6 +1,7 @@
 # Runs the commands of the README as a user would type them, and compares their output with the comments that follow
 # them. The commands run in PowerShell 7, or in the program that -Shell names. Uses the ports of the quick start.
-param([string] $Shell = (Get-Process -Id $PID).Path, [switch] $SkipTests)
+# With -LegacyQuoting, PowerShell 7 passes arguments like Windows' built-in PowerShell 5.1, which drops inner quotes.
+param([string] $Shell = (Get-Process -Id $PID).Path, [switch] $SkipTests, [switch] $LegacyQuoting)
 $ErrorActionPreference = 'Stop'
 Set-Location (Split-Path $PSScriptRoot)
 
@@ -21,7 +22,7 @@ function Start-Shell([string] $Command, [switch] $Capture) {
     Write-Host "> $Command"
     $start = [Diagnostics.ProcessStartInfo]::new($Shell)
     $start.ArgumentList.Add('-c')
-    $start.ArgumentList.Add($Command)
+    $start.ArgumentList.Add($LegacyQuoting ? "`$PSNativeCommandArgumentPassing = 'Legacy'; $Command" : $Command)
     $start.WorkingDirectory = $PWD.Path
     $start.RedirectStandardOutput = $Capture
     [Diagnostics.Process]::Start($start)
