@@ -9,6 +9,10 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        stages: [lint readme client-api, verify benchmarks, long-unit, long-integration]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -34,9 +38,9 @@ jobs:
           --volume "$RUNNER_TEMP/jdk:/usr/lib/jvm/temurin-25:ro"
           --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro"
           --volume "$PWD:/kadmos" --workdir /kadmos --env LANG=C.UTF-8
-          buildpack-deps:bookworm sh -c 'git config --global safe.directory /kadmos && .ci/run'
+          buildpack-deps:bookworm sh -c 'git config --global safe.directory /kadmos && .ci/run ${{ matrix.stages }}'
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports
+          name: test-reports-${{ strategy.job-index }}
           path: target/*-reports
