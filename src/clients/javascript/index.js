@@ -1,3 +1,10 @@
-export { Client } from './lib/client.js';
-export { KadmosError } from './lib/errors.js';
-export { call, lock, mirror, update } from './lib/functions.js';
+// CommonJS, which `require` and `import` both load, so that an application has one KadmosError class. Node.js finds the
+// names for `import` only while the exports are a plain list.
+
+'use strict';
+
+const { Client } = require('./lib/client.js');
+const { KadmosError } = require('./lib/errors.js');
+const { call, lock, mirror, update } = require('./lib/functions.js');
+
+module.exports = { Client, KadmosError, call, lock, mirror, update };

@@ -1,6 +1,7 @@
 import js from '@eslint/js';
 
 export default [js.configs.recommended, {
+  languageOptions: { sourceType: 'commonjs' },
   rules: {
     'eqeqeq': 'error',
     'max-len': ['error', 120],
@@ -8,5 +9,6 @@ export default [js.configs.recommended, {
     'no-undef': 'off', // tsc knows the globals of Node.js
     'no-var': 'error',
     'prefer-const': 'error',
+    'strict': 'error',
   },
 }];

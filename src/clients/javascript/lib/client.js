@@ -1,17 +1,19 @@
 // The public methods of the client, which index.d.ts describes.
 
-import { Cluster } from './cluster.js';
-import { invalid } from './errors.js';
-import { listing, read, update, write } from './keys.js';
-import { hold } from './lock.js';
-import { Mirror } from './mirror.js';
-import { transact, updateAll } from './transaction.js';
-import { Entry, contentTypeOf, duration, keyPath, only, textOf, toBytes } from './values.js';
+'use strict';
+
+const { Cluster } = require('./cluster.js');
+const { invalid } = require('./errors.js');
+const { listing, read, update, write } = require('./keys.js');
+const { hold } = require('./lock.js');
+const { Mirror } = require('./mirror.js');
+const { transact, updateAll } = require('./transaction.js');
+const { Entry, contentTypeOf, duration, keyPath, only, textOf, toBytes } = require('./values.js');
 
 /** @import { Client as Api, ClientOptions } from '../index.js' */
 
 /** @implements {Api} */
-export class Client {
+class Client {
   #cluster;
 
   /** @param {ClientOptions} options */
@@ -115,3 +117,5 @@ export class Client {
 function requireNoOptions(rest) {
   if (rest.length > 0) throw invalid('an update of one key has no options; a guarded update must use updateAll');
 }
+
+module.exports = { Client };

@@ -1,10 +1,12 @@
 // Sends a request to one node after another, and keeps track of whether it may have been applied.
 
-import { readFileSync } from 'node:fs';
-import { Broken, Node, tlsContext } from './connections.js';
-import { Deadline, pause } from './deadline.js';
-import { KadmosError, TIMEOUT, describe, invalid } from './errors.js';
-import { only } from './values.js';
+'use strict';
+
+const { readFileSync } = require('./builtins.js').fs;
+const { Broken, Node, tlsContext } = require('./connections.js');
+const { Deadline, pause } = require('./deadline.js');
+const { KadmosError, TIMEOUT, describe, invalid } = require('./errors.js');
+const { only } = require('./values.js');
 
 /** @import { ClientOptions } from '../index.js' */
 /** @import { Reply } from './connections.js' */
@@ -28,12 +30,12 @@ import { only } from './values.js';
  */
 
 /** Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive. */
-export const RETRY_WINDOW = 9 * 60;
+const RETRY_WINDOW = 9 * 60;
 const TEMPORARY = [429, 502, 503, 504];
 const LARGE_BODY_BYTES = 1 << 20;
 
 /** Stays with one node until a request fails there. */
-export class Cluster {
+class Cluster {
   preferred = 0;
 
   /** @param {ClientOptions} options */
@@ -159,3 +161,5 @@ function readToken(file) {
     throw invalid(`tokenFile must be a readable text file: ${describe(error)}`, error);
   }
 }
+
+module.exports = { Cluster, RETRY_WINDOW };

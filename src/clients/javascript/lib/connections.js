@@ -1,12 +1,14 @@
 // One HTTP exchange with one node, over a connection that is kept for the next.
 
-import { readFileSync } from 'node:fs';
-import http from 'node:http';
-import https from 'node:https';
-import { TLSSocket, createSecureContext } from 'node:tls';
-import { Deadline } from './deadline.js';
-import { KadmosError, describe, invalid } from './errors.js';
+'use strict';
 
+const { readFileSync } = require('./builtins.js').fs;
+const { http, https } = require('./builtins.js');
+const { TLSSocket, createSecureContext } = require('./builtins.js').tls;
+const { Deadline } = require('./deadline.js');
+const { KadmosError, describe, invalid } = require('./errors.js');
+
+/** @import { ClientRequest, IncomingMessage, RequestOptions } from 'node:http' */
 /** @import { Request } from './cluster.js' */
 /** @import { Json } from './values.js' */
 
@@ -18,13 +20,13 @@ const BLOCK_BYTES = 1 << 16;
 const CERTIFICATE_REJECTED = /alert .*(certificate|unknown ca)/;
 
 /** The response of a node or a proxy. */
-export class Reply {
+class Reply {
   body = Buffer.alloc(0);
   /** Whether an earlier attempt of the request may have been applied. */
   followsUnknown = false;
 
   /**
-   * @param {http.IncomingMessage} stream
+   * @param {IncomingMessage} stream
    * @param {Deadline} requestedAt
    */
   constructor(stream, requestedAt) {
@@ -60,7 +62,7 @@ export class Reply {
 }
 
 /** An exchange without a complete response. */
-export class Broken extends Error {
+class Broken extends Error {
   /**
    * @param {unknown} cause
    * @param {import('node:net').Socket | null} socket
@@ -75,7 +77,7 @@ export class Broken extends Error {
 }
 
 /** The connections to one node. */
-export class Node {
+class Node {
   /**
    * @param {string} url
    * @param {import('node:tls').SecureContext} [secureContext]
@@ -138,7 +140,7 @@ export class Node {
   }
 
   /**
-   * @param {http.RequestOptions} options
+   * @param {RequestOptions} options
    * @param {Record<string, string | undefined>} all
    */
   #open(options, all) {
@@ -151,7 +153,7 @@ export class Node {
   }
 }
 
-/** @type {(outgoing: http.ClientRequest, body: Buffer | undefined, timer: NodeJS.Timeout) => void} */
+/** @type {(outgoing: ClientRequest, body: Buffer | undefined, timer: NodeJS.Timeout) => void} */
 function writeInBlocks(outgoing, body, timer) {
   if (!body || body.length <= BLOCK_BYTES) {
     outgoing.end(body);
@@ -163,7 +165,7 @@ function writeInBlocks(outgoing, body, timer) {
 }
 
 /** @type {(caFile?: string, certFile?: string, keyFile?: string) => import('node:tls').SecureContext} */
-export function tlsContext(caFile, certFile, keyFile) {
+function tlsContext(caFile, certFile, keyFile) {
   if (!certFile !== !keyFile) {
     throw invalid('KADMOS_CERT_FILE and KADMOS_KEY_FILE (certFile and keyFile) must be set together');
   }
@@ -190,3 +192,5 @@ function tlsAdvice(message, socket) {
   return /wrong version number|packet length too long/.test(message)
     ? 'the URL must begin with http:// if the port does not use TLS' : undefined;
 }
+
+module.exports = { Broken, Node, Reply, tlsContext };

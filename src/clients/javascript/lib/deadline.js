@@ -1,7 +1,9 @@
-import { setTimeout } from 'node:timers/promises';
+'use strict';
+
+const { setTimeout } = require('./builtins.js').timers;
 
 /** Passes on the earlier of two clocks: one stops while the machine sleeps, and the other can be set back. */
-export class Deadline {
+class Deadline {
   /** @param {number} seconds */
   constructor(seconds, monotonic = performance.now(), wall = Date.now()) {
     this.monotonic = monotonic + seconds * 1000;
@@ -23,4 +25,6 @@ export class Deadline {
 }
 
 /** Ends early if the signal aborts. @type {(seconds: number, signal?: AbortSignal) => Promise<void>} */
-export const pause = (seconds, signal) => setTimeout(seconds * 1000, undefined, { signal }).catch(() => {});
+const pause = (seconds, signal) => setTimeout(seconds * 1000, undefined, { signal }).catch(() => {});
+
+module.exports = { Deadline, pause };

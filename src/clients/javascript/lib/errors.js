@@ -1,10 +1,12 @@
 // The error type of the client, and its warnings.
 
-export const CONDITION_FAILED = '/problems/precondition-failed';
-export const LOCK_LOST = '/problems/lock-lost';
-export const TIMEOUT = '/client/timeout';
+'use strict';
 
-export class KadmosError extends Error {
+const CONDITION_FAILED = '/problems/precondition-failed';
+const LOCK_LOST = '/problems/lock-lost';
+const TIMEOUT = '/client/timeout';
+
+class KadmosError extends Error {
   name = 'KadmosError';
 
   /**
@@ -20,14 +22,16 @@ export class KadmosError extends Error {
 }
 
 /** @type {(message: string, cause?: unknown) => KadmosError} */
-export const invalid = (message, cause) => new KadmosError(message, { type: '/client/invalid-argument', cause });
+const invalid = (message, cause) => new KadmosError(message, { type: '/client/invalid-argument', cause });
 
 /** @type {(error: unknown, type: string) => boolean} */
-export const hasType = (error, type) => error instanceof KadmosError && error.type === type;
+const hasType = (error, type) => error instanceof KadmosError && error.type === type;
 
 /** @type {(error: unknown) => string} */
-export const describe = error => error instanceof AggregateError ? error.errors.map(describe).join(', ')
+const describe = error => error instanceof AggregateError ? error.errors.map(describe).join(', ')
   : error instanceof Error ? error.message.trim() : String(error);
 
 /** @type {(message: string) => void} */
-export const warn = message => process.emitWarning(message, 'KadmosWarning');
+const warn = message => process.emitWarning(message, 'KadmosWarning');
+
+module.exports = { CONDITION_FAILED, KadmosError, LOCK_LOST, TIMEOUT, describe, hasType, invalid, warn };

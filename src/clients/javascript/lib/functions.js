@@ -1,12 +1,14 @@
 // The functions of the module that the manual of version 0.5.0 printed, which index.d.ts describes. That module used
 // fetch, so they convert bodies, queries and headers as fetch does.
 
-import { Cluster } from './cluster.js';
-import { TIMEOUT, describe, hasType, invalid, warn } from './errors.js';
-import { update as updateKey } from './keys.js';
-import { hold } from './lock.js';
-import { Mirror } from './mirror.js';
-import { decompressed, encodeKey, textOf } from './values.js';
+'use strict';
+
+const { Cluster } = require('./cluster.js');
+const { TIMEOUT, describe, hasType, invalid, warn } = require('./errors.js');
+const { update: updateKey } = require('./keys.js');
+const { hold } = require('./lock.js');
+const { Mirror } = require('./mirror.js');
+const { decompressed, encodeKey, textOf } = require('./values.js');
 
 /** @import * as api from '../index.js' */
 
@@ -32,7 +34,7 @@ function asBody(value, name) {
 }
 
 /** @type {typeof api.call} */
-export async function call(method, key, { query = '', body, headers, accept, until, timeout = 10_000 } = {}) {
+async function call(method, key, { query = '', body, headers, accept, until, timeout = 10_000 } = {}) {
   const content = body === undefined || body === null ? undefined : asBody(body, 'body');
   const reply = await cluster().send({ method, accept, timeout: timeout / 1000, isWrite: !/^(GET|HEAD)$/i.test(method),
     path: `/kv/${encodeKey(`${key}`)}${new URL(`http://node/?${query}`).search}`,
@@ -45,7 +47,7 @@ export async function call(method, key, { query = '', body, headers, accept, unt
 }
 
 /** @type {typeof api.update} */
-export async function update(key, change) {
+async function update(key, change) {
   await updateKey(cluster(120), `${key}`, 'text', async old => {
     const content = asBody(await change(old), 'the result of the function');
     const bytes = Buffer.from(await content.arrayBuffer());
@@ -54,12 +56,12 @@ export async function update(key, change) {
 }
 
 /** @type {typeof api.lock} */
-export async function lock(key, ttl, work) {
+async function lock(key, ttl, work) {
   return hold(cluster(), `${key}`, Number(ttl), held => work(held.fence, held.isHeld));
 }
 
 /** @type {typeof api.mirror} */
-export async function* mirror(prefix) {
+async function* mirror(prefix) {
   for (;;) {
     try {
       const copy = new Mirror(cluster(), { maxBytes: Infinity }, entry => entry.hasValue ? lenientText(entry) : '');
@@ -81,3 +83,5 @@ function lenientText(entry) {
     return Buffer.from(entry.value).toString();
   }
 }
+
+module.exports = { call, lock, mirror, update };

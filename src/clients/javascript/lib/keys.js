@@ -1,10 +1,12 @@
 // Reads, writes and listings of single keys.
 
-import { randomUUID } from 'node:crypto';
-import { RETRY_WINDOW } from './cluster.js';
-import { Deadline, pause } from './deadline.js';
-import { KadmosError, TIMEOUT } from './errors.js';
-import { Entry, contentTypeOf, keyPath, only, prefixPath, toBytes } from './values.js';
+'use strict';
+
+const { randomUUID } = require('./builtins.js').crypto;
+const { RETRY_WINDOW } = require('./cluster.js');
+const { Deadline, pause } = require('./deadline.js');
+const { KadmosError, TIMEOUT } = require('./errors.js');
+const { Entry, contentTypeOf, keyPath, only, prefixPath, toBytes } = require('./values.js');
 
 /** @import { Bounds } from '../index.js' */
 /** @import { Cluster, Request } from './cluster.js' */
@@ -12,7 +14,7 @@ import { Entry, contentTypeOf, keyPath, only, prefixPath, toBytes } from './valu
 /** @import { Json } from './values.js' */
 
 /** @type {(cluster: Cluster, key: string, limits?: Partial<Request>) => Promise<Entry | undefined>} */
-export async function read(cluster, key, limits) {
+async function read(cluster, key, limits) {
   const path = keyPath(key);
   const reply = await cluster.send({ method: 'GET', path, accept: [404], proof: 'Kadmos-Version', ...limits });
   if (reply.status !== 404) {
@@ -28,7 +30,7 @@ export async function read(cluster, key, limits) {
  * key can become absent again.
  * @type {(cluster: Cluster, request: Request) => Promise<Reply>}
  */
-export async function write(cluster, request) {
+async function write(cluster, request) {
   const window = request.deadline ?? new Deadline(RETRY_WINDOW);
   const headers = /** @type {Json} */ ({ 'Idempotency-Key': randomUUID(), ...request.headers });
   const reply = await cluster.send({ ...request, headers, isWrite: true, accept: [412], proof: 'Kadmos-Replicas' });
@@ -40,7 +42,7 @@ export async function write(cluster, request) {
  * All writes share one Idempotency-Key, so that a delayed creation cannot be applied beside a later write.
  * @type {(cluster: Cluster, key: string, as: 'text' | 'value', change: (old: any) => unknown) => Promise<Buffer>}
  */
-export async function update(cluster, key, as, change) {
+async function update(cluster, key, as, change) {
   const once = { 'Idempotency-Key': randomUUID() }, deadline = new Deadline(RETRY_WINDOW);
   /** The value of a write that may still be applied. @type {Buffer | undefined} */
   let pending;
@@ -67,13 +69,13 @@ export async function update(cluster, key, as, change) {
 }
 
 /** Text is read and written without a content encoding. @type {(old: Entry, as: string) => string | undefined} */
-export const encodingAfter = (old, as) => as === 'value' ? old.contentEncoding : undefined;
+const encodingAfter = (old, as) => as === 'value' ? old.contentEncoding : undefined;
 
 /**
  * Pauses for a random time, so that competing updates do not meet again.
  * @type {(conflicts: number, window: Deadline) => Promise<void>}
  */
-export async function pauseAfter(conflicts, window) {
+async function pauseAfter(conflicts, window) {
   if (window.hasPassed()) throw new KadmosError('the update did not succeed within nine minutes', { type: TIMEOUT });
   await pause(Math.random() * Math.min(conflicts ** 2, 200) / 1000);
 }
@@ -82,7 +84,7 @@ export async function pauseAfter(conflicts, window) {
  * Applies `before` here too, because version 0.5.0 ignores it. Nodes order keys by their UTF-8 bytes, unlike strings.
  * @type {(cluster: Cluster, prefix: string, bounds: Bounds, values?: string) => AsyncGenerator<Json, void>}
  */
-export async function* listing(cluster, prefix, bounds, values) {
+async function* listing(cluster, prefix, bounds, values) {
   let { after } = only(bounds, 'after', 'before');
   const { before } = bounds;
   /** @param {string} key */
@@ -96,3 +98,5 @@ export async function* listing(cluster, prefix, bounds, values) {
     after = page.next ?? undefined;
   } while (after !== undefined && isInRange(after));
 }
+
+module.exports = { encodingAfter, listing, pauseAfter, read, update, write };

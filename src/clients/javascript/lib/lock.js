@@ -1,9 +1,11 @@
 // A lock that renews itself.
 
-import { randomUUID } from 'node:crypto';
-import { Deadline, pause } from './deadline.js';
-import { KadmosError, LOCK_LOST, TIMEOUT, describe, hasType, invalid, warn } from './errors.js';
-import { duration, keyPath, only } from './values.js';
+'use strict';
+
+const { randomUUID } = require('./builtins.js').crypto;
+const { Deadline, pause } = require('./deadline.js');
+const { KadmosError, LOCK_LOST, TIMEOUT, describe, hasType, invalid, warn } = require('./errors.js');
+const { duration, keyPath, only } = require('./values.js');
 
 /** @import * as api from '../index.js' */
 /** @import { Cluster, Request } from './cluster.js' */
@@ -17,7 +19,7 @@ const MAX_LATE_GRANTS = 10;
 const CHECK_INTERVAL = 0.25;
 
 /** The state behind each lock that the application has. @type {WeakMap<api.Lock, Lease>} */
-export const leases = new WeakMap();
+const leases = new WeakMap();
 
 /** @param {number} seconds */
 const patience = seconds => Math.min(Math.max(seconds, 1), 10);
@@ -97,7 +99,7 @@ class Lease {
 }
 
 /** @type {(cluster: Cluster, ...parameters: Parameters<api.Client['lock']>) => Promise<any>} */
-export async function hold(cluster, key, ttl, work, options = {}) {
+async function hold(cluster, key, ttl, work, options = {}) {
   const { wait = Infinity, signal } = only(options, 'wait', 'signal'), body = Buffer.from(randomUUID());
   if (ttl === undefined || typeof work !== 'function' || !(typeof wait === 'number' && wait >= 0)) {
     throw invalid('a lock must have a ttl and a function, and wait must be a number that is not negative');
@@ -145,3 +147,5 @@ async function acquire(cluster, key, ttl, request, end) {
 
 /** @param {Reply} reply */
 const isPlainLock = reply => reply.status === 200 && !!reply.header('Kadmos-Version') && !reply.header('Kadmos-Lease');
+
+module.exports = { hold, leases };

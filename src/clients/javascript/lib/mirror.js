@@ -1,9 +1,11 @@
 // A copy of all keys with a prefix, which follows a change stream.
 
-import { Deadline, pause } from './deadline.js';
-import { KadmosError, TIMEOUT, describe, hasType, warn } from './errors.js';
-import { read } from './keys.js';
-import { Entry, prefixPath } from './values.js';
+'use strict';
+
+const { Deadline, pause } = require('./deadline.js');
+const { KadmosError, TIMEOUT, describe, hasType, warn } = require('./errors.js');
+const { read } = require('./keys.js');
+const { Entry, prefixPath } = require('./values.js');
 
 /** @import { Cluster } from './cluster.js' */
 /** @import { Reply } from './connections.js' */
@@ -18,7 +20,7 @@ const RECONNECT_SECONDS = 0.25;
  * Applies events while the caller iterates, so a slow caller only skips states.
  * @template T
  */
-export class Mirror {
+class Mirror {
   /** @type {Map<string, T>} */
   values = new Map();
   /** The events whose values could not be read. @type {Map<string, Json>} */
@@ -134,3 +136,5 @@ function missingFeature(reply) {
   const ignores = reply.header('Content-Type')?.startsWith('text/event-stream') && !reply.header('Kadmos-Initial');
   return ignores || (reply.status === 400 && reply.problem().detail?.includes('Last-Event-ID')) ? 'mirrors' : false;
 }
+
+module.exports = { Mirror };

@@ -1,12 +1,14 @@
 // Transactions, and updates of several keys.
 
-import { randomUUID } from 'node:crypto';
-import { RETRY_WINDOW } from './cluster.js';
-import { Deadline } from './deadline.js';
-import { CONDITION_FAILED, KadmosError, LOCK_LOST, invalid } from './errors.js';
-import { encodingAfter, pauseAfter } from './keys.js';
-import { leases } from './lock.js';
-import { Entry, contentTypeOf, duration, only, toBytes } from './values.js';
+'use strict';
+
+const { randomUUID } = require('./builtins.js').crypto;
+const { RETRY_WINDOW } = require('./cluster.js');
+const { Deadline } = require('./deadline.js');
+const { CONDITION_FAILED, KadmosError, LOCK_LOST, invalid } = require('./errors.js');
+const { encodingAfter, pauseAfter } = require('./keys.js');
+const { leases } = require('./lock.js');
+const { Entry, contentTypeOf, duration, only, toBytes } = require('./values.js');
 
 /** @import { Guarded, Operation } from '../index.js' */
 /** @import { Cluster } from './cluster.js' */
@@ -18,7 +20,7 @@ const FIELDS = { get: [], put: ['value', 'ttl', 'contentType', 'ifMatch', 'ifAbs
   check: ['ifMatch', 'ifAbsent'] };
 
 /** @type {(cluster: Cluster, operations: Operation[], options: Guarded) => Results} */
-export async function transact(cluster, operations, options) {
+async function transact(cluster, operations, options) {
   const conditions = [], steps = [];
   for (const operation of /** @type {Json[]} */ (operations)) {
     const [verb, fields] = Object.entries(FIELDS).find(([name]) => typeof operation?.[name] === 'string') ?? [];
@@ -36,7 +38,7 @@ export async function transact(cluster, operations, options) {
  * @type {(cluster: Cluster, keys: string[], as: 'text' | 'value', change: (values: Map<string, any>) => unknown,
  *   options: Guarded) => Promise<Map<string, any>>}
  */
-export async function updateAll(cluster, keys, as, change, options) {
+async function updateAll(cluster, keys, as, change, options) {
   if (!Array.isArray(keys)) throw invalid('keys must be an array');
   const distinct = [...new Set(keys)], window = new Deadline(RETRY_WINDOW);
   for (let conflicts = 1; ; await pauseAfter(conflicts++, window)) {
@@ -110,3 +112,5 @@ function missingFeature(reply) {
   // A node without this route requires the permission admin for it, and does not know that it is a write.
   return ['/problems/unknown-path', '/problems/forbidden'].includes(type) && !outcome && 'transactions';
 }
+
+module.exports = { transact, updateAll };

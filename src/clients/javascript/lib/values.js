@@ -1,7 +1,9 @@
 // Keys, values, options and durations, and their forms on the wire.
 
-import { brotliDecompressSync, inflateSync, unzipSync } from 'node:zlib';
-import { KadmosError, invalid } from './errors.js';
+'use strict';
+
+const { brotliDecompressSync, inflateSync, unzipSync } = require('./builtins.js').zlib;
+const { KadmosError, invalid } = require('./errors.js');
 
 /** @import * as api from '../index.js' */
 /** @typedef {Record<string, any>} Json */
@@ -10,11 +12,11 @@ const DECOMPRESSORS = new Map([['gzip', unzipSync], ['x-gzip', unzipSync], ['def
   ['br', brotliDecompressSync]]);
 
 /** Removes a content encoding, as fetch does. @type {(bytes: Uint8Array, encoding?: string | null) => Uint8Array} */
-export const decompressed = (bytes, encoding) =>
+const decompressed = (bytes, encoding) =>
   (bytes.length > 0 && DECOMPRESSORS.get(encoding?.toLowerCase() ?? '')?.(bytes)) || bytes;
 
 /** @type {(key: string, bytes: Uint8Array, encoding?: string) => string} */
-export function textOf(key, bytes, encoding) {
+function textOf(key, bytes, encoding) {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(decompressed(bytes, encoding));
   } catch (cause) {
@@ -23,7 +25,7 @@ export function textOf(key, bytes, encoding) {
 }
 
 /** @implements {api.Entry} */
-export class Entry {
+class Entry {
   #value;
 
   /**
@@ -52,7 +54,7 @@ export class Entry {
 }
 
 /** Copies the bytes, so that a retry sends the same. @type {(value: unknown, name?: string) => Buffer} */
-export function toBytes(value, name = 'a value') {
+function toBytes(value, name = 'a value') {
   if (value instanceof Uint8Array) return Buffer.from(value);
   if (typeof value !== 'string') {
     throw invalid(`${name} must be a string or a Uint8Array, not ${value?.constructor?.name ?? value}`);
@@ -62,11 +64,11 @@ export function toBytes(value, name = 'a value') {
 }
 
 /** @type {(value: unknown) => string} */
-export const contentTypeOf = value =>
+const contentTypeOf = value =>
   typeof value === 'string' ? 'text/plain;charset=utf-8' : 'application/octet-stream';
 
 /** @type {(seconds: number | undefined, name?: string) => string | undefined} */
-export function duration(seconds, name = 'ttl') {
+function duration(seconds, name = 'ttl') {
   if (seconds === undefined) return undefined;
   if (!(Number.isFinite(seconds) && seconds > 0)) {
     throw invalid(`${name} must be a positive number of seconds, not ${seconds}`);
@@ -78,7 +80,7 @@ export function duration(seconds, name = 'ttl') {
  * Rejects unknown options, because a guard or a condition must not be ignored.
  * @type {<T extends object>(options: T, ...names: (keyof T & string)[]) => T}
  */
-export function only(options, ...names) {
+function only(options, ...names) {
   const unknown = typeof options === 'object' && options !== null
     ? Object.keys(options).find(name => !names.some(known => known === name)) : `"${options}"`;
   if (unknown) throw invalid(`the options must be an object with only ${names.join(', ')}, not ${unknown}`);
@@ -90,16 +92,20 @@ const query = parameters => Object.entries(parameters).filter(([, value]) => val
   .map(([name, value]) => `${name}=${encodeURIComponent(toBytes(value, name).toString())}`).join('&');
 
 /** A proxy would resolve dot segments, and so reach another key. @type {(key: string) => string} */
-export function encodeKey(key) {
+function encodeKey(key) {
   if (/(^|\/)\.\.?(\/|$)/.test(key)) throw invalid('a key must not have a segment . or ..');
   return encodeURIComponent(toBytes(key, 'a key').toString()).replaceAll('%2F', '/');
 }
 
 /** @type {(key: string, parameters?: Json) => string} */
-export function keyPath(key, parameters = {}) {
+function keyPath(key, parameters = {}) {
   if (typeof key !== 'string' || !key) throw invalid('a key must be a string that is not empty');
   return `/kv/${encodeKey(key)}?${query(parameters)}`;
 }
 
 /** @type {(parameters: Json) => string} */
-export const prefixPath = parameters => `/kv/?${query(parameters)}`;
+const prefixPath = parameters => `/kv/?${query(parameters)}`;
+
+module.exports = {
+  Entry, contentTypeOf, decompressed, duration, encodeKey, keyPath, only, prefixPath, textOf, toBytes,
+};

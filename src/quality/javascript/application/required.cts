@@ -1,0 +1,3 @@
+import { KadmosError } from 'kadmos-client';
+
+export const RequiredError = KadmosError;
