@@ -58,7 +58,9 @@
                             <goal>add-source</goal>
                         </goals>
                         <configuration>
-                            <sources>src/main/module</sources>
+                            <sources>
+                                <source>src/main/module</source>
+                            </sources>
                         </configuration>
                     </execution>
                 </executions>

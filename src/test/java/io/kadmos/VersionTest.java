@@ -25,6 +25,8 @@ final class VersionTest {
         assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker tag \\S+ \\S+:(\\S+)")).isEqualTo(version);
         assertThat(find("src/clients/java/pom.xml", "<version>(.+)</version>")).isEqualTo(version);
+        assertThat(find("src/clients/java/README.md", "kadmos-client:([\\d.]+)")).isEqualTo(version);
+        assertThat(find("src/clients/javascript/README.md", "kadmos-client-(.+)\\.tgz")).isEqualTo(version);
         assertThat(find("src/clients/python/pyproject.toml", "(?m)^version = \"(.+)\"")).isEqualTo(version);
         assertThat(find("src/clients/javascript/package.json", "\"version\": \"(.+)\"")).isEqualTo(version);
         assertThat(find("Dockerfile", "(?m)^ARG VERSION=(.+)")).isEqualTo(version);

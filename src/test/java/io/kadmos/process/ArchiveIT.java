@@ -59,7 +59,8 @@ final class ArchiveIT {
         assertThat(run("tar --numeric-owner -tvzf \"${JAR%.jar}.tar.gz\"").lines())
                 .allMatch(line -> line.matches("-rw.r-.r-. 0/0 .*"))
                 .map(line -> line.replaceFirst(".* kadmos-[^/]+/", ""))
-                .contains("clients/python/pyproject.toml", "clients/javascript/package.json")
+                .contains("clients/python/pyproject.toml", "clients/javascript/package.json", "clients/java/pom.xml",
+                        "clients/python/README.md", "clients/javascript/README.md", "clients/java/README.md")
                 .filteredOn(file -> !file.startsWith("clients/"))
                 .containsExactlyInAnyOrder("bin/kadmos", "lib/kadmos.jar", "conf/jvm.options", "LICENSE", "README.md",
                         "conf/application.example.yml", "systemd/kadmos.service", "THIRD-PARTY-NOTICES.txt",

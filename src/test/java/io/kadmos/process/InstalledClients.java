@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * An application outside the checkout, into which the three clients are installed as docs/clients.md says: with pip and
- * npm from the archive, and with Maven. Java and Python have the oldest versions that the clients support.
+ * An application outside the checkout, into which the three clients are installed as docs/clients.md says: from the
+ * archive. Java and Python have the oldest versions that the clients support.
  */
 final class InstalledClients {
 
@@ -42,10 +42,17 @@ final class InstalledClients {
             echo '{"private":true}' > package.json
             export npm_config_offline=true npm_config_audit=false npm_config_update_notifier=false
             export top=$PWD MAVEN_OPTS=-XX:TieredStopAtLevel=1
-            maven() (cd "$CHECKOUT" && ./mvnw -B -ntp -q "-Dmaven.repo.local=$top/repository" \\
-                "-Dmaven.repo.local.tail=$HOME/.m2/repository" "$@")
-            maven "-Dbuild.folder=${JAR%/*}" install:install-file@client
-            maven -f "$top" compile dependency:build-classpath -Dmdep.outputFile=class-path
+            mvn() { "$CHECKOUT/mvnw" -B -ntp -q "-Dmaven.repo.local=$top/repository" \\
+                "-Dmaven.repo.local.tail=$HOME/.m2/repository" "$@"; }
+            """;
+    /** The output of pip freeze names the archive's directory. The lock file of npm must not need it. */
+    private static final String REINSTALLATION = """
+            venv/bin/python -m pip freeze --local > requirements.txt
+            venv/bin/python -m pip uninstall --yes kadmos-client
+            pip install -r requirements.txt
+            rm -r opt kadmos-client node_modules
+            npm ci --cache empty-cache
+            mvn compile dependency:build-classpath -Dmdep.outputFile=class-path
             """;
 
     private final Path directory;
@@ -75,14 +82,17 @@ final class InstalledClients {
         }
     }
 
-    /** Installs the clients, and then removes the archive's files, on which the application must not depend. */
+    /** Installs the clients, reinstalls them from the lock files, and removes the archive's files. */
     void install() throws Exception {
         Files.writeString(directory.resolve("pom.xml"),
                 POM.replace("DEPENDENCY", ManualPage.examples("Installing", "xml", 1).getFirst()));
-        String commands = String.join("", ManualPage.examples("Installing", "sh", 2)).replace("/opt/kadmos", "./opt");
+        List<String> blocks = ManualPage.examples("Installing", "sh", 3);
+        assertThat(List.of("java", "python", "javascript")).zipSatisfy(blocks,
+                (name, block) -> assertThat(Path.of("src/clients", name, "README.md")).content().contains(block));
+        String commands = String.join("", blocks).replace("/opt/kadmos", "./opt");
         Script.start(directory, Map.of("JAR", ProcessNode.jar().toAbsolutePath().toString(), "PYTHON",
                 python.toString(), "JAVA_HOME", java17.toString(), "CHECKOUT", Path.of("").toAbsolutePath().toString()),
-                PREPARATION + commands + "rm -r opt").succeed();
+                PREPARATION + commands + REINSTALLATION).succeed();
 
         String libraries = Files.readString(directory.resolve("class-path"));
         List<Path> jars = Stream.of(libraries.split(File.pathSeparator)).map(Path::of).toList();
@@ -91,6 +101,7 @@ final class InstalledClients {
         assertThat(jars.getFirst()).startsWith(directory);
         assertThat(Files.size(jars.getFirst())).isLessThan(300_000);
         assertThat(Path.of(jars.getFirst().toString().replaceFirst("\\.jar$", "-sources.jar"))).exists();
+        assertThat(Path.of(jars.getFirst().toString().replaceFirst("\\.jar$", "-javadoc.jar"))).exists();
         assertThat(directory.resolve("venv/lib/python3.9/site-packages/kadmos/py.typed")).exists();
         assertThat(directory.resolve("node_modules/kadmos-client/index.d.ts")).exists();
         classPath = directory.resolve("target/classes") + File.pathSeparator + libraries;
