@@ -276,7 +276,9 @@
                             <goal>add-source</goal>
                         </goals>
                         <configuration>
-                            <sources>src/clients/java/src/main/java</sources>
+                            <sources>
+                                <source>src/clients/java/src/main/java</source>
+                            </sources>
                         </configuration>
                     </execution>
                 </executions>
@@ -900,6 +902,25 @@
             </properties>
             <build>
                 <plugins>
+                    <!-- For editors. The phase follows the compilation of the tests, which must not include this root. -->
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>build-helper-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>benchmarks</id>
+                                <phase>process-test-classes</phase>
+                                <goals>
+                                    <goal>add-test-source</goal>
+                                </goals>
+                                <configuration>
+                                    <sources>
+                                        <source>src/benchmark/java</source>
+                                    </sources>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-compiler-plugin</artifactId>
