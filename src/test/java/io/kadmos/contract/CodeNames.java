@@ -84,8 +84,9 @@ final class CodeNames {
 
     private void literals() throws IOException {
         StringBuilder source = new StringBuilder();
-        try (Stream<Path> files = Stream.concat(Files.walk(Path.of("src/main/java")),
-                Files.walk(Path.of("src/clients/java/src")))) {
+        try (Stream<Path> node = Files.walk(Path.of("src/main/java"));
+                Stream<Path> client = Files.walk(Path.of("src/clients/java/src"));
+                Stream<Path> files = Stream.concat(node, client)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 source.append(Files.readString(file));
             }
