@@ -16,6 +16,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
@@ -363,6 +364,26 @@ public sealed interface Request extends Message {
             this(transfer, after, false);
         }
     }
+
+    /** A request by which a state transfer skips the equal segments of a large slot (protocol.md T14). */
+    sealed interface SegmentRequest extends Request {}
+
+    /**
+     * Compares the sender's rows of a slot with a source's, under the conditions of {@link ListStateTransfer}.
+     * Response: {@link Response.DifferingSegments} or a {@link Response.Refusal}.
+     *
+     * @param digests the digests of the first segments; all further segments count as different
+     */
+    record CompareSegments(SlotTransition transfer, List<Long> digests) implements SegmentRequest {
+
+        /** Copies the digests and checks their number. */
+        public CompareSegments {
+            digests = Bounds.atMost(Segments.COUNT, digests, "digests");
+        }
+    }
+
+    /** Like a {@link ListStateTransfer} for a long page, which omits the rows outside some segments. */
+    record ListSegments(SlotTransition transfer, Segments segments, @Nullable Key after) implements SegmentRequest {}
 
     /**
      * Batches listing requests for several slots. Sent by a state transfer, a pre-copy or a draining node. The member

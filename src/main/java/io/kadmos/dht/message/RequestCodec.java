@@ -1,5 +1,7 @@
 package io.kadmos.dht.message;
 
+import java.util.List;
+
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.Accept;
 import io.kadmos.dht.message.Request.AcceptReconfiguration;
@@ -52,8 +54,7 @@ final class RequestCodec {
             case FindSlot(var slot) -> out.slot(slot);
             case ProposeBootstrap(var coordinator, var names, var factor, var slotBits) ->
                 out.disk(coordinator).list(names, Writer::text).u8(factor).u8(slotBits);
-            case OfferBootstrapRecord(var coordinator, var bootstrapRecord) ->
-                out.disk(coordinator).bootstrapRecord(bootstrapRecord);
+            case OfferBootstrapRecord(var coordinator, var offered) -> out.disk(coordinator).bootstrapRecord(offered);
             case AskBootstrapRecord(), AskRoutingTable() -> {
                 // These have no fields.
             }
@@ -82,6 +83,7 @@ final class RequestCodec {
             case Request.ReportReads(var hashes) -> out.list(hashes, Writer::u64);
             case CheckUploads(var records, var silent) -> out.list(records, Writer::key).list(silent, Writer::id);
             case Request.SnapshotRequest about -> SnapshotCodec.write(about, out);
+            case Request.SegmentRequest about -> SegmentCodec.write(about, out);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
             case ForceRemoveDisks(var lost) -> out.list(lost, Writer::member);
@@ -101,9 +103,7 @@ final class RequestCodec {
             case PING -> new Ping(in.u64());
             case FIND_NODE -> new FindNode(in.id());
             case FIND_SLOT -> new FindSlot(in.slot());
-            case PROPOSE_BOOTSTRAP -> new ProposeBootstrap(in.disk(),
-                    in.list(BootstrapRecord.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES)), in.u8(),
-                    in.u8());
+            case PROPOSE_BOOTSTRAP -> new ProposeBootstrap(in.disk(), readNames(in), in.u8(), in.u8());
             case OFFER_BOOTSTRAP_RECORD -> new OfferBootstrapRecord(in.disk(), in.bootstrapRecord());
             case QUERY -> new Query(in.where(), in.key(), in.choice(Writer.BODIES));
             case PREPARE -> new Prepare(in.where(), in.key(), in.ballot(), in.choice(Writer.BODIES));
@@ -136,6 +136,7 @@ final class RequestCodec {
                 new CheckUploads(in.list(Request.MAX_BATCH, Reader::key), in.list(Request.MAX_BATCH, Reader::id));
             case HOLD_WRITES, KEEP_SNAPSHOT, DROP_SNAPSHOT, LIST_SNAPSHOT, QUERY_SNAPSHOT ->
                 SnapshotCodec.read(type, in);
+            case COMPARE_SEGMENTS, LIST_SEGMENTS -> SegmentCodec.read(type, in);
             case ASK_RELEASE -> new AskRelease(in.disk());
             case FORCE_REMOVE_DISKS -> new ForceRemoveDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());
@@ -144,6 +145,10 @@ final class RequestCodec {
                     in.bytes(KeyRange.MAX_BYTES), in.u16()), in.u16(), in.u64(), 0);
             case WATCH_KEYS -> new WatchKeys(in.point(), readPrefixes(in), in.u64());
         };
+    }
+
+    private static List<String> readNames(Reader in) {
+        return in.list(BootstrapRecord.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES));
     }
 
     private static KeyPrefixes readPrefixes(Reader in) {

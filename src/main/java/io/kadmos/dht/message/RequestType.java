@@ -51,7 +51,9 @@ public enum RequestType {
     KEEP_SNAPSHOT(0x26, "keep-snapshot"),
     DROP_SNAPSHOT(0x27, "drop-snapshot"),
     LIST_SNAPSHOT(0x28, "list-snapshot"),
-    QUERY_SNAPSHOT(0x29, "query-snapshot");
+    QUERY_SNAPSHOT(0x29, "query-snapshot"),
+    COMPARE_SEGMENTS(0x2a, "compare-segments"),
+    LIST_SEGMENTS(0x2b, "list-segments");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -118,6 +120,8 @@ public enum RequestType {
             case Request.DropSnapshot _ -> DROP_SNAPSHOT;
             case Request.ListSnapshot _ -> LIST_SNAPSHOT;
             case Request.QuerySnapshot _ -> QUERY_SNAPSHOT;
+            case Request.CompareSegments _ -> COMPARE_SEGMENTS;
+            case Request.ListSegments _ -> LIST_SEGMENTS;
         };
     }
 

@@ -18,6 +18,7 @@ import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
@@ -287,6 +288,13 @@ public sealed interface Response extends Message {
             slots = Bounds.atMost(Request.MAX_BATCH, slots, "slots");
         }
     }
+
+    /**
+     * Response to {@link Request.CompareSegments}: the segments that are not known to be equal.
+     *
+     * @param active whether the responder is already active in the new epoch
+     */
+    record DifferingSegments(boolean active, Segments segments) implements Response {}
 
     /**
      * Response to {@link Request.ListStateTransfer}: the keys and ballots to transfer, in row order.

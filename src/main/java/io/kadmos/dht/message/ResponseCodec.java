@@ -91,6 +91,7 @@ final class ResponseCodec {
             case Response.Usage(var report) -> out.usage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
             case Response.SnapshotResponse about -> SnapshotCodec.write(about, out);
+            case Response.DifferingSegments differing -> SegmentCodec.write(differing, out);
             case View view -> writeView(view, out);
             case Accepted(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
                 // These have no fields.
@@ -140,6 +141,7 @@ final class ResponseCodec {
             case DOWNLOADING -> new Downloading(in.list(Request.MAX_BATCH, Reader::key));
             case RELEASED -> new Released();
             case WRITES_HELD, SNAPSHOT_KEPT, SNAPSHOT_LISTED -> SnapshotCodec.read(type, in);
+            case DIFFERING_SEGMENTS -> SegmentCodec.readDiffering(in);
             case VIEW -> readView(in);
             case DISKS_FORCE_REMOVED -> new DisksForceRemoved();
             case PREEMPTED -> new Preempted(in.ballot());

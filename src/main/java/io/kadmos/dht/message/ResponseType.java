@@ -48,6 +48,7 @@ public enum ResponseType {
     WRITES_HELD(0xa3, "writes-held"),
     SNAPSHOT_KEPT(0xa4, "snapshot-kept"),
     SNAPSHOT_LISTED(0xa5, "snapshot-listed"),
+    DIFFERING_SEGMENTS(0xa6, "differing-segments"),
     PREEMPTED(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -118,6 +119,7 @@ public enum ResponseType {
             case Response.WritesHeld _ -> WRITES_HELD;
             case Response.SnapshotKept _ -> SNAPSHOT_KEPT;
             case Response.SnapshotListed _ -> SNAPSHOT_LISTED;
+            case Response.DifferingSegments _ -> DIFFERING_SEGMENTS;
             case Response.Preempted _ -> PREEMPTED;
             case Response.WrongEpoch _ -> WRONG_EPOCH;
             case Response.NotActive _ -> NOT_ACTIVE;

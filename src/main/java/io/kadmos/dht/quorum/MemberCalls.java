@@ -39,11 +39,11 @@ public final class MemberCalls {
      * {@link #ask}, but within twice the timeout, because a request that does not fit into the batched response is
      * resent.
      */
-    public void list(Member member, RowsRequest query, Duration timeout, Consumer<CallResult> done) {
-        if (query instanceof Request.ListStateTransfer page && page.isLong()) {
-            ask(member, query, timeout, done);
+    public void list(Member member, Request query, Duration timeout, Consumer<CallResult> done) {
+        if (query instanceof RowsRequest rows && !(rows instanceof Request.ListStateTransfer page && page.isLong())) {
+            listings.ask(member, rows, timeout, done);
         } else {
-            listings.ask(member, query, timeout, done);
+            ask(member, query, timeout, done);
         }
     }
 

@@ -34,6 +34,16 @@ public record SlotSpace(int bits) {
         return new Id((long) slot.index() << (Long.SIZE - bits), 0, 0);
     }
 
+    /** The segment of its slot in which an id lies. */
+    public int segmentOf(Id id) {
+        return (int) ((id.high() << bits) >>> (Long.SIZE - Segments.BITS));
+    }
+
+    /** The first id of a segment of a slot. */
+    public Id startOf(Slot slot, int segment) {
+        return new Id(point(slot).high() | ((long) segment << (Long.SIZE - bits - Segments.BITS)), 0, 0);
+    }
+
     /** The leading bits of all IDs in a slot. */
     public IdPrefix prefix(Slot slot) {
         return new IdPrefix(bits, slot.index());

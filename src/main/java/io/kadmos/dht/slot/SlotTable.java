@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
@@ -35,7 +36,6 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 import io.kadmos.dht.storage.SlotStates.Loaded;
 import io.kadmos.dht.storage.StorageException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The newest known state of every slot, and the epoch check that every request about a row must pass (protocol.md C3,
@@ -113,6 +113,7 @@ public final class SlotTable {
     /** Uses the configurations of epoch 1 for all slots that have no newer durable state (protocol.md F8). */
     public void adopt(BootstrapRecord bootstrapRecord) {
         space = bootstrapRecord.slots();
+        rows.segments().use(space);
         bootstrapFeatures = bootstrapRecord.features();
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
                 SlotState.first(bootstrapRecord.configuration(slot), self))).toArray(SlotState[]::new);

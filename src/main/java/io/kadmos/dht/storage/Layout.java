@@ -67,6 +67,11 @@ final class Layout {
         return ByteBuffer.allocate(3).put(ROWS).putShort((short) slot.index()).array();
     }
 
+    /** The key before the rows of a slot whose key ID is at least this one. */
+    static byte[] firstRow(Slot slot, Id from) {
+        return ByteBuffer.allocate(ROW_PREFIX).put(firstRow(slot)).put(from.toBytes()).array();
+    }
+
     /** The first key after the rows of a slot. */
     static byte[] endOfRows(Slot slot) {
         return slot.index() == 0xffff

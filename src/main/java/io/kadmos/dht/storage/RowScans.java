@@ -30,7 +30,13 @@ final class RowScans {
 
     /** See {@link Rows#list}. */
     void list(Slot slot, @Nullable Key after, int limit, Consumer<Optional<Listing>> listed) {
-        disk.scan(from(slot, after), Layout.endOfRows(slot), new Bounds(limit, Rows.LISTED_BYTES),
+        scan(slot, from(slot, after), Layout.endOfRows(slot), limit,
+                rows.segments().beginScan(slot, after).andThen(listed));
+    }
+
+    /** Lists the rows of a slot between two keys of the disk. */
+    void scan(Slot slot, byte[] from, byte[] to, int limit, Consumer<Optional<Listing>> listed) {
+        disk.scan(from, to, new Bounds(limit, Rows.LISTED_BYTES),
                 scanned -> listed.accept(switch (scanned) {
                     case Scanned.Entries(var entries, var more) -> Optional.of(listing(slot, entries, more));
                     case Scanned.Unreadable _ -> Optional.empty();
@@ -45,7 +51,7 @@ final class RowScans {
                         : Listing.NOTHING));
     }
 
-    private static byte[] from(Slot slot, @Nullable Key after) {
+    static byte[] from(Slot slot, @Nullable Key after) {
         return after == null ? Layout.firstRow(slot) : Layout.next(Layout.row(slot, after));
     }
 
@@ -58,6 +64,7 @@ final class RowScans {
                     .or(() -> rows.rewriteFromMemory(key))
                     .ifPresentOrElse(header -> items.add(new Listing.Item(key, header)), () -> {
                         corrupt.add(key);
+                        rows.segments().invalidate(slot);
                         rows.load(slot, key, row -> {}); // triggers the repair of the row
                     });
         }

@@ -16,6 +16,7 @@ import io.kadmos.dht.event.NodeEvent.CorruptionFound;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
@@ -355,6 +356,20 @@ public final class Rows {
      */
     public void list(Slot slot, @Nullable Key after, int limit, Consumer<Optional<Listing>> listed) {
         scans.list(slot, after, limit, listed);
+    }
+
+    /** Like the other {@code list}, but skips the rows outside some segments. */
+    public void list(Slot slot, Segments among, @Nullable Key after, int limit, Consumer<Optional<Listing>> listed) {
+        if (among.equals(Segments.ALL)) {
+            list(slot, after, limit, listed);
+        } else {
+            new SegmentScan(scans, segments().space(), slot, among, limit, listed).startAfter(after);
+        }
+    }
+
+    /** The digests of the segments of large slots. */
+    public SegmentDigests segments() {
+        return digests.segments();
     }
 
     /** The values that are stored apart from their rows. */

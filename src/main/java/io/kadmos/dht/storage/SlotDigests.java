@@ -21,6 +21,7 @@ final class SlotDigests {
 
     private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
+    private final SegmentDigests segments = new SegmentDigests(this);
     private long[] digests = new long[SlotSpace.DEFAULT.count()];
     private int[] rows = new int[SlotSpace.DEFAULT.count()];
     private int[] tombstones = new int[SlotSpace.DEFAULT.count()];
@@ -48,6 +49,10 @@ final class SlotDigests {
         return mix(mixed ^ accepted.proposer() ^ (long) accepted.epoch() << 32);
     }
 
+    SegmentDigests segments() {
+        return segments;
+    }
+
     long of(Slot slot) {
         return slot.index() < digests.length ? digests[slot.index()] : 0;
     }
@@ -68,6 +73,7 @@ final class SlotDigests {
      * until it is recounted, even if a crash interrupts the recount.
      */
     void invalidate(Slot slot, Key key) {
+        segments.invalidate(slot);
         put(slot, of(slot) + hashOfCorrupt(key), rows(slot), tombstones(slot));
     }
 
@@ -91,6 +97,7 @@ final class SlotDigests {
 
     /** Replaces the contribution of a row. Returns the batch entry that makes the digest durable. */
     Edit replace(Slot slot, Key key, @Nullable RecordHeader before, @Nullable RecordHeader after) {
+        segments.replace(slot, key, before, after);
         return set(slot, of(slot) + hash(key, after) - hash(key, before),
                 rows(slot) + rows(after) - rows(before),
                 tombstones(slot) + tombstones(after) - tombstones(before));

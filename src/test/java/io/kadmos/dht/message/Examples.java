@@ -30,6 +30,7 @@ import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.ReplicaState;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -98,6 +99,8 @@ final class Examples {
                 new Request.AnnounceTransitions(List.of(new SlotTransition(SLOT, TRANSITION))),
                 new Request.CompareConfigurations(List.of(0x0102030405060708L)),
                 new Request.PreCopy(List.of(WHERE), List.of(MEMBER)),
+                new Request.CompareSegments(new SlotTransition(SLOT, TRANSITION), List.of(1L, -2L)),
+                new Request.ListSegments(new SlotTransition(SLOT, TRANSITION), Segments.matching(i -> i == 9), KEY),
                 new Request.ListStateTransfer(new SlotTransition(SLOT, TRANSITION), KEY),
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(DISK, new DiskId(1, 2), 0x0102030405060708L),
@@ -156,6 +159,7 @@ final class Examples {
                 new Response.Usage(USAGE), new Response.ReadsRecorded(), new Response.Released(),
                 new Response.View(0x0102030405060708L, true, List.of(MEMBER), List.of(NODE)),
                 new Response.DisksForceRemoved(),
+                new Response.DifferingSegments(true, Segments.matching(i -> i == 0 || i == 9)),
                 new Response.WritesHeld(9, List.of(WHERE)), new Response.SnapshotKept(),
                 new Response.SnapshotListed(List.of(new SnapshotRow(KEY, BALLOT, new StoredRecord(HEADER, BODY))), KEY),
                 new Response.PathProbed(5),

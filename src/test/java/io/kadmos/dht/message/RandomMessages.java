@@ -2,6 +2,7 @@ package io.kadmos.dht.message;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -32,6 +33,7 @@ import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -63,6 +65,7 @@ public final class RandomMessages {
         List<Message> all = new ArrayList<>(requests());
         all.addAll(responses());
         all.addAll(List.of(new Response.WritesHeld(random.nextLong(), maybe(() -> list(500, this::where))),
+                new Response.DifferingSegments(random.nextBoolean(), segments()),
                 new Response.SnapshotKept(), new Response.SnapshotListed(
                         list(4, () -> new SnapshotRow(key(), ballot(), maybe(this::stored))), maybe(this::key))));
         return all;
@@ -109,6 +112,8 @@ public final class RandomMessages {
                 new Request.HoldWrites(random.nextLong()), new Request.KeepSnapshot(random.nextLong()),
                 new Request.DropSnapshot(random.nextLong()),
                 new Request.ListSnapshot(random.nextLong(), slot(), maybe(this::key), text(9), random.nextBoolean()),
+                new Request.CompareSegments(slotTransition(), List.of(random.nextLong(), random.nextLong())),
+                new Request.ListSegments(slotTransition(), segments(), maybe(this::key)),
                 new Request.QuerySnapshot(random.nextLong(), key(), bodies()),
                 new Request.AskRelease(disk()),
                 new Request.AskView(random.nextLong()),
@@ -124,6 +129,10 @@ public final class RandomMessages {
     }
 
     /** Includes adjacent requests with the same members. */
+    private Segments segments() {
+        return new Segments(BitSet.valueOf(random.longs(random.nextInt(Segments.COUNT / Long.SIZE + 1)).toArray()));
+    }
+
     private List<Request.RowsRequest> subrequests() {
         SlotTransition transfer = slotTransition();
         return List.of(new Request.ListRows(where(), maybe(this::key)),

@@ -434,6 +434,9 @@ enum Mutant {
     /** A replica activates because it equals one sealed member, which may be itself. */
     SAME_FROM_ONE(Shape.EQUAL_TO_ITSELF, "slot.transfer.SameFromOneMutant",
             "slot.transfer.SourceFingerprints#areSealedWith"),
+    /** A state transfer skips a segment that equals that of one sealed member. */
+    SEGMENT_FROM_ONE(Shape.LARGE_SLOT_RENEWED, "slot.transfer.SegmentFromOneMutant",
+            "slot.transfer.SegmentComparison#areEnough"),
     /** A digest still counts a corrupt row that was erased before a crash. */
     SAME_WHILE_RECOUNTING(Shape.RECOUNT_INTERRUPTED, "storage.SameWhileRecountingMutant",
             "storage.SlotDigests#invalidate"),

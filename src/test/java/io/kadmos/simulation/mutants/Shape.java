@@ -13,6 +13,7 @@ import io.kadmos.dht.register.transaction.InterleavedCollects;
 import io.kadmos.dht.register.transaction.ReleasedLayout;
 import io.kadmos.dht.register.upkeep.LockInANewEpoch;
 import io.kadmos.dht.slot.transfer.EqualToItself;
+import io.kadmos.dht.slot.transfer.LargeSlotRenewal;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
 import io.kadmos.dht.storage.StorageCases;
@@ -83,6 +84,8 @@ public enum Shape {
             rare("an older version would open a directory with a lock", StorageCases::storesLockInOldFormat)),
     /** A crash interrupts the recount of a digest. */
     RECOUNT_INTERRUPTED(rare("different rows have one fingerprint", StorageCases::equalsAfterInterruptedRecount)),
+    /** Each replica of a large slot has missed a few writes when the slot is sealed. */
+    LARGE_SLOT_RENEWED(rare("an active replica lacks a chosen record", LargeSlotRenewal::losesAWrite)),
     /** A reader sees a lock, and is paused until the transaction has been finished. */
     READER_PAUSED_AT_A_LOCK(TransactionScenarios::pausedReader),
     /** One member has the commit of a transaction whose gateway has crashed. */

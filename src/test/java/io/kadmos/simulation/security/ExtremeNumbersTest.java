@@ -41,6 +41,7 @@ import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
@@ -192,6 +193,8 @@ class ExtremeNumbersTest {
                 new Request.AskRelease(new DiskId(1, 2)),
                 new Request.AskView(-1), new Request.HoldWrites(1), new Request.KeepSnapshot(1),
                 new Request.DropSnapshot(1), new Request.ListSnapshot(1, SLOT, KEY, "", true),
+                new Request.CompareSegments(reported, List.of(1L)),
+                new Request.ListSegments(reported, Segments.matching(i -> i == 9), KEY),
                 new Request.QuerySnapshot(1, KEY, Bodies.ALWAYS),
                 new Request.ForceRemoveDisks(List.of(outsider)));
     }

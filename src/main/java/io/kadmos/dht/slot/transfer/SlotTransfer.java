@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.message.Response;
@@ -22,6 +23,7 @@ import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
@@ -59,6 +61,9 @@ final class SlotTransfer {
     private final Consumer<Optional<Set<Key>>> done;
     private final Set<Key> obsolete = new LinkedHashSet<>();
     private final SourceFingerprints fingerprints;
+    private final SegmentComparison comparison;
+    /** The segments that the current page covers, at the sources and on this node. */
+    private Segments segments = Segments.ALL;
     private @Nullable Gather<CallResult> listing;
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
     private ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
@@ -86,6 +91,7 @@ final class SlotTransfer {
         this.count = count;
         this.done = done;
         this.fingerprints = new SourceFingerprints(plan.previous(), plan.needed());
+        this.comparison = new SegmentComparison(context, plan);
     }
 
     /** How much of the sources' time a transfer may take. */
@@ -137,23 +143,29 @@ final class SlotTransfer {
             return;
         }
         StateTransferMerge merge = new StateTransferMerge(context.self(), plan.previous(), plan.needed());
-        RowsRequest request = request(after);
+        segments = comparison.differing();
+        usesActiveSource |= comparison.usesActiveSource();
+        RowsRequest whole = plan.request().apply(after);
+        Request request = whole instanceof ListStateTransfer list ? narrowed(list) : whole;
         listing = new Gather<>(plan.sources(),
                 (member, ended) -> context.calls().list(member, request, LIST_TIMEOUT, ended),
                 (member, result) -> listed(member, request, result, merge, after),
                 () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> applyMerge(merged, after),
                         this::fail));
         listing.start();
+        if (whole instanceof ListStateTransfer list) {
+            comparison.askSources(list.transfer());
+        }
     }
 
-    private RowsRequest request(@Nullable Key after) {
-        RowsRequest request = plan.request().apply(after);
-        return getsShortPages && request instanceof ListStateTransfer list
-                ? new ListStateTransfer(list.transfer(), after)
-                : request;
+    private Request narrowed(ListStateTransfer list) {
+        if (!segments.equals(Segments.ALL)) {
+            return new Request.ListSegments(list.transfer(), segments, list.after());
+        }
+        return getsShortPages ? new ListStateTransfer(list.transfer(), list.after()) : list;
     }
 
-    private void listed(Member member, RowsRequest request, CallResult result, StateTransferMerge merge,
+    private void listed(Member member, Request request, CallResult result, StateTransferMerge merge,
             @Nullable Key after) {
         page(result).ifPresent(page -> {
             getsShortPages |= request instanceof ListStateTransfer list && list.isLong()
@@ -207,7 +219,7 @@ final class SlotTransfer {
      */
     private void compare(Merged merged, @Nullable Key after, List<Winner> stale, Map<Key, Winner> unseen) {
         // One row more than the winners usually shows that the range has ended, which saves a second scan.
-        context.rows().list(slot, after, Math.max(Response.Rows.MAX_ROWS, unseen.size() + 1), found -> {
+        context.rows().list(slot, segments, after, Math.max(Response.Rows.MAX_ROWS, unseen.size() + 1), found -> {
             if (found.isEmpty()) {
                 fail();
                 return;

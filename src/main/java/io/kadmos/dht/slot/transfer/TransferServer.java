@@ -5,22 +5,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.Direction;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyedRecord;
+import io.kadmos.dht.message.Request.CompareSegments;
 import io.kadmos.dht.message.Request.FetchRecords;
+import io.kadmos.dht.message.Request.ListSegments;
 import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.ReplicaState;
+import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotState;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotContext;
@@ -55,18 +61,23 @@ public final class TransferServer {
 
     /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
-        server.on(ListStateTransfer.class, (request, caller, reply) -> list(request, reply));
+        server.on(ListStateTransfer.class, (request, caller, reply) -> list(request.transfer(), Segments.ALL,
+                request.after(), request.isLong() ? StateTransferPage.MAX_ROWS : Response.Rows.MAX_ROWS, reply));
+        server.on(ListSegments.class, (request, caller, reply) -> list(request.transfer(), request.segments(),
+                request.after(), StateTransferPage.MAX_ROWS, reply));
+        server.on(CompareSegments.class, (request, caller, reply) -> asSource(request.transfer(), reply,
+                state -> reply.accept(new Response.DifferingSegments(state.isActive(), differing(request)))));
         server.on(FetchRecords.class, (request, caller, reply) -> fetch(request, reply));
     }
 
     /**
-     * Lists rows only if the replica is durably sealed in the previous epoch or active in the new one, and its disk is
+     * Proceeds only if the replica is durably sealed in the previous epoch or active in the new one, and its disk is
      * trusted (protocol.md T1, B1).
      */
-    private void list(ListStateTransfer request, Consumer<Response> reply) {
-        Slot slot = request.transfer().slot();
-        ConfigurationTransition transition = request.transfer().transition();
-        table.learn(List.of(request.transfer()), () -> {
+    private void asSource(SlotTransition transfer, Consumer<Response> reply, Consumer<SlotState> proceed) {
+        Slot slot = transfer.slot();
+        ConfigurationTransition transition = transfer.transition();
+        table.learn(List.of(transfer), () -> {
             SlotState state = table.state(slot).orElse(null);
             if (state == null || transition.isNewerThan(state.transition())) {
                 // This node had no bootstrap record when the request arrived, so it has learned nothing and is not
@@ -75,7 +86,7 @@ public final class TransferServer {
             } else if (state.transition().isNewerThan(transition)) {
                 reply.accept(new Response.WrongEpoch(state.transition()));
             } else if (!table.isActivating(slot) && mayHandOver(state, transition)) {
-                list(slot, request, state.isActive(), reply);
+                proceed.accept(state);
             } else {
                 reply.accept(new Response.NotActive());
             }
@@ -89,13 +100,22 @@ public final class TransferServer {
                 : previous != null && state.isSealedFor(transition) && table.trust().covers(previous);
     }
 
-    private void list(Slot slot, ListStateTransfer request, boolean active, Consumer<Response> reply) {
-        int limit = request.isLong() ? Response.StateTransferPage.MAX_ROWS : Response.Rows.MAX_ROWS;
-        long fingerprint = rows.fingerprint(slot);
-        rows.list(slot, request.after(), limit, found -> reply.accept(found
-                .<Response>map(listing -> new Response.StateTransferPage(active, digests(listing), listing.corrupt(),
-                        listing.more(), closedTimestamps.handOver(), fingerprint))
-                .orElseGet(Response.Busy::new)));
+    private void list(SlotTransition transfer, Segments segments, @Nullable Key after, int limit,
+            Consumer<Response> reply) {
+        asSource(transfer, reply, state -> {
+            long fingerprint = rows.fingerprint(transfer.slot());
+            rows.list(transfer.slot(), segments, after, limit, found -> reply.accept(found
+                    .<Response>map(listing -> new StateTransferPage(state.isActive(), digests(listing),
+                            listing.corrupt(), listing.more(), closedTimestamps.handOver(), fingerprint))
+                    .orElseGet(Response.Busy::new)));
+        });
+    }
+
+    private Segments differing(CompareSegments request) {
+        List<Long> theirs = request.digests();
+        return rows.segments().of(request.transfer().slot())
+                .map(own -> Segments.matching(i -> i >= theirs.size() || !theirs.get(i).equals(own.get(i))))
+                .orElse(Segments.ALL);
     }
 
     private static List<RowDigest> digests(Listing listing) {
