@@ -3,9 +3,12 @@ package io.kadmos.dht.slot.reconfiguration;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,11 @@ import io.kadmos.dht.slot.SlotContext;
  * <p>
  * A listing does not read values that are stored apart from their rows (protocol.md R25). Before a slot loses a copy,
  * the members therefore also verify every row. A corrupt value then appears in their listings, and the state transfer
- * replaces it while an intact copy still exists. Event loop only.
+ * replaces it while an intact copy still exists.
+ *
+ * <p>
+ * A renewal also leaves out a slot in which one member still has many old tombstones that another has dropped. The
+ * slot would pause until the state transfer had erased them (protocol.md G4). Event loop only.
  */
 final class ReadableSlots {
 
@@ -38,17 +45,33 @@ final class ReadableSlots {
 
     /** Each loaded row may hold 1 MiB until it leaves the member's cache. */
     private static final int LOADING_AT_ONCE = 8;
+    /** What a state transfer handles with one page. */
+    private static final int MAX_UNDROPPED_ROWS = Response.StateTransferPage.MAX_ROWS;
 
     private final SlotContext context;
-    private final boolean loadsRows;
+    private final boolean losesCopy;
     private final Consumer<List<Slot>> done;
     private final List<Slot> readable = new ArrayList<>();
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Map<Slot, Map<Member, RowCount>> counts = new HashMap<>();
     private int open;
 
+    /** How many rows a member has listed, and how many of them are from older epochs. */
+    private record RowCount(long all, long old) {
+
+        RowCount plus(RowCount other) {
+            return new RowCount(all + other.all, old + other.old);
+        }
+
+        /** Missed writes do not count: they leave a member with fewer rows, or with the same number. */
+        boolean hasDroppedLessThan(RowCount other) {
+            return Math.min(all - other.all, old - other.old) > MAX_UNDROPPED_ROWS;
+        }
+    }
+
     /** A search that has not started. {@code done} is called once. */
-    ReadableSlots(SlotContext context, boolean loadsRows, Consumer<List<Slot>> done) {
-        this.loadsRows = loadsRows;
+    ReadableSlots(SlotContext context, boolean losesCopy, Consumer<List<Slot>> done) {
+        this.losesCopy = losesCopy;
         this.context = context;
         this.done = done;
     }
@@ -65,8 +88,9 @@ final class ReadableSlots {
             open--;
             switch (result) {
                 case CallResult.Responded(Response.Rows(var rows, var more), _) -> {
+                    count(member, where, rows);
                     Key last = more && !rows.isEmpty() ? rows.getLast().key() : null;
-                    load(member, where, loadsRows ? rows.iterator() : Collections.emptyIterator(), last);
+                    load(member, where, losesCopy ? rows.iterator() : Collections.emptyIterator(), last);
                 }
                 case CallResult.Responded(Response.WrongEpoch(var newer), _) -> {
                     context.table().learn(where.slot(), newer);
@@ -76,6 +100,17 @@ final class ReadableSlots {
             }
             proceed();
         });
+    }
+
+    private void count(Member member, SlotEpoch where, List<RowDigest> rows) {
+        long old = rows.stream().filter(row -> row.accepted().epoch() != where.epoch()).count();
+        counts.computeIfAbsent(where.slot(), _ -> new HashMap<>()).merge(member, new RowCount(rows.size(), old),
+                RowCount::plus);
+    }
+
+    private boolean isDroppingTombstones(Slot slot) {
+        Collection<RowCount> listed = counts.getOrDefault(slot, Map.of()).values();
+        return listed.stream().anyMatch(count -> listed.stream().anyMatch(count::hasDroppedLessThan));
     }
 
     /** Has a member verify rows one by one, and then lists the page after {@code last}, if there is one. */
@@ -100,10 +135,11 @@ final class ReadableSlots {
     }
 
     private void proceed() {
-        while (open < (loadsRows ? LOADING_AT_ONCE : AT_ONCE) && !waiting.isEmpty()) {
+        while (open < (losesCopy ? LOADING_AT_ONCE : AT_ONCE) && !waiting.isEmpty()) {
             waiting.remove().run();
         }
         if (open == 0) {
+            readable.removeIf(slot -> !losesCopy && isDroppingTombstones(slot));
             done.accept(readable);
         }
     }
