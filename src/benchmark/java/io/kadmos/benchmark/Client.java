@@ -11,6 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * An HTTP connection that sends requests sequentially. Uses a plain socket because the client shares a machine with the
@@ -30,6 +33,7 @@ final class Client implements Connection {
     private static final int UNAVAILABLE = 503;
 
     private final int port;
+    private final String commonHeaders;
     private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
     private Socket socket;
     private OutputStream out;
@@ -56,11 +60,13 @@ final class Client implements Connection {
 
     Client(int port) throws IOException {
         this.port = port;
+        this.commonHeaders = "Host: localhost\r\n" + Tls.at(port).map(Tls::headers).orElse("");
         connect();
     }
 
     private void connect() throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        Optional<Tls> tls = Tls.at(port);
+        socket = tls.isPresent() ? tls.get().connect(port) : new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         out = socket.getOutputStream();
         in = socket.getInputStream();
@@ -71,6 +77,12 @@ final class Client implements Connection {
         return ask(request.method(), request.path(), request.body());
     }
 
+    /** The header of a keyed request, with a new key that is as long as those of the client libraries. */
+    static String idempotencyKey() {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return "Idempotency-Key: " + new UUID(random.nextLong(), random.nextLong()) + "\r\n";
+    }
+
     /** Sends a request and reads the response. */
     Answer ask(String method, String path, byte[] body) throws IOException {
         return ask(method, path, "", body);
@@ -79,7 +91,7 @@ final class Client implements Connection {
     /** Sends a request with additional headers, each terminated by CRLF, and reads the response. */
     Answer ask(String method, String path, String headers, byte[] body) throws IOException {
         String type = path.equals("/txn") ? "application/json" : "application/x-ndjson";
-        String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers
+        String head = method + " " + path + " HTTP/1.1\r\n" + commonHeaders + headers
                 + (method.equals("GET") ? "" : "Content-Length: " + body.length + "\r\n")
                 + (method.equals("POST") && body.length > 0 ? "Content-Type: " + type + "\r\n" : "") + "\r\n";
         int copied = Math.min(body.length, FIRST_BUFFER_BYTES);
@@ -143,7 +155,8 @@ final class Client implements Connection {
 
     /** Opens a change stream and returns once the stream has started. */
     void follow(String path) throws IOException {
-        out.write(("GET " + path + "?follow HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+        out.write(("GET " + path + "?follow HTTP/1.1\r\n" + commonHeaders + "\r\n")
+                .getBytes(StandardCharsets.US_ASCII));
         awaitEvent("id: ");
     }
 

@@ -5,6 +5,7 @@ import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,20 @@ final class GrpcConnection implements Connection {
     private final KV store;
 
     GrpcConnection(int port) {
-        store = SHARED.computeIfAbsent(port,
-                _ -> io.etcd.jetcd.Client.builder().endpoints("http://127.0.0.1:" + port).build()).getKVClient();
+        store = SHARED.computeIfAbsent(port, GrpcConnection::connect).getKVClient();
+    }
+
+    private static io.etcd.jetcd.Client connect(int port) {
+        Tls tls = Tls.at(port).orElse(null);
+        if (tls == null) {
+            return io.etcd.jetcd.Client.builder().endpoints("http://127.0.0.1:" + port).build();
+        }
+        try {
+            return io.etcd.jetcd.Client.builder().endpoints("https://127.0.0.1:" + port).authority("localhost")
+                    .sslContext(context -> context.trustManager(tls.certificate().toFile())).build();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Closes the shared connection to a node, if there is one. */

@@ -136,7 +136,8 @@ public final class JoinBenchmark {
             }
         }
         JsonNode all = json.readTree(get(nodes.ports().getLast(), "/cluster/nodes")).get("nodes");
-        return all.size() > NODES && all.valueStream().allMatch(node -> node.get("slots").asInt() > 0);
+        return all.size() >= nodes.ports().size()
+                && all.valueStream().allMatch(node -> node.get("slots").asInt() > 0);
     }
 
     /** Summarizes the pause histograms of all nodes. */

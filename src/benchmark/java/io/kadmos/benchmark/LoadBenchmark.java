@@ -73,7 +73,6 @@ public final class LoadBenchmark {
             for (LoadOptions cluster : clusters) {
                 System.out.println(cluster);
                 benches.add(Bench.start(cluster));
-                benches.getLast().load.fill();
                 benches.getLast().warmUp();
             }
             printHead();
@@ -109,9 +108,7 @@ public final class LoadBenchmark {
     private record Bench(LoadOptions options, Nodes nodes, Load load, Map<Work, List<Measured>> rounds) {
 
         static Bench start(LoadOptions options) throws IOException, InterruptedException {
-            long beganNanos = System.nanoTime();
-            Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java());
-            System.out.println("ready after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos) + " ms");
+            Nodes nodes = Setup.start(options);
             return new Bench(options, nodes, new Load(nodes.ports(), options), new EnumMap<>(Work.class));
         }
 

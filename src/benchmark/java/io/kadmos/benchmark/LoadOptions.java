@@ -20,10 +20,11 @@ import java.util.Map;
  * @param rate requests per second across all connections; 0 for unlimited
  * @param warmUpSeconds the total warm-up time of all workloads, before the first round
  * @param seconds the duration of one workload in one round
+ * @param setup the steps before the warm-up
  * @param endings the scenarios to run after the last round
  */
 record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, int connections, int rate, int keys,
-        int valueBytes, int warmUpSeconds, int seconds, int rounds, List<Ending> endings) {
+        int valueBytes, int warmUpSeconds, int seconds, int rounds, List<Setup> setup, List<Ending> endings) {
 
     /** A scenario that is measured once, for the duration of one round. */
     enum Ending {
@@ -40,7 +41,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(entry("store", "kadmos"),
             entry("nodes", "3"), entry("java", ""), entry("work", "get,put,mix"),
             entry("connections", "32"), entry("rate", "0"), entry("keys", "10000"), entry("value-bytes", "100"),
-            entry("warm-up", "60"), entry("seconds", "10"), entry("rounds", "3"), entry("then", ""));
+            entry("warm-up", "60"), entry("seconds", "10"), entry("rounds", "3"), entry("setup", ""),
+            entry("then", ""));
 
     /**
      * Parses arguments. Lists of values for {@code store}, {@code nodes} and {@code keys} produce one cluster for each
@@ -76,7 +78,7 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
         return new LoadOptions(store, nodes, words(given.get("java")), named(Work.class, given.get("work")),
                 number(given, "connections"), number(given, "rate"), keys, number(given, "value-bytes"),
                 number(given, "warm-up"), number(given, "seconds"), number(given, "rounds"),
-                named(Ending.class, given.get("then")));
+                named(Setup.class, given.get("setup")), named(Ending.class, given.get("then")));
     }
 
     /** A label that distinguishes this cluster from the others in a run. */
@@ -87,7 +89,7 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
     /** A copy with this number of connections and an unlimited request rate. */
     LoadOptions withoutRate(int clients) {
         return new LoadOptions(store, nodes, java, works, clients, 0, keys, valueBytes, warmUpSeconds, seconds, rounds,
-                endings);
+                setup, endings);
     }
 
     private static <E extends Enum<E>> List<E> named(Class<E> type, String names) {

@@ -64,9 +64,12 @@ final class Nodes implements AutoCloseable {
                 ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)), logs);
         try {
             for (int i = 0; i < count; i++) {
-                started.launch(launcher.command(started.places, i, java));
+                started.launch(store.atBootstrap(launcher.command(started.places, i, java)));
             }
             started.awaitReady();
+            if (store == Store.KADMOS_UPGRADED) {
+                started.restartAll(launcher, java);
+            }
         } catch (IOException | InterruptedException e) {
             started.killAll();
             throw e;

@@ -60,9 +60,9 @@ final class Session implements AutoCloseable {
     /** Sends the next request, which was due at {@code dueNanos}, and verifies the response. */
     Done next(SplittableRandom random, long dueNanos) throws IOException {
         return switch (work) {
-            case GET, LOCAL, PUT, MIX -> new Done(isRight(random), dueNanos);
+            case GET, LOCAL, PUT, PUT_KEYED, MIX -> new Done(isRight(random), dueNanos);
             case BATCH, BATCH_GET -> new Done(isBatchRight(random), dueNanos);
-            case ADD -> new Done(isSumRight(), dueNanos);
+            case ADD, ADD_KEYED -> new Done(isSumRight(), dueNanos);
             case HOT -> new Done(isSwapped(), dueNanos);
             case TXN, TXN_KEYED, TXN_HOT -> new Done(transactions.commit((Client) connection, random), dueNanos);
             case TXN_GET -> new Done(transactions.read((Client) connection, eightKeys(random)), dueNanos);
@@ -87,9 +87,24 @@ final class Session implements AutoCloseable {
     private boolean isRight(SplittableRandom random) throws IOException {
         int key = random.nextInt(options.keys());
         if (work.drawsWrite(random)) {
-            return connection.ask(store.put(name(key), value(key, options))).status() < FIRST_FAILURE;
+            Store.Request put = store.put(writtenName(key), value(key, options));
+            Client.Answer reply = work == Work.PUT_KEYED && store.isKadmos()
+                    ? kadmos().ask(put.method(), put.path(), Client.idempotencyKey(), put.body())
+                    : connection.ask(put);
+            return reply.status() < FIRST_FAILURE;
         }
         return store.holds(connection.ask(store.get(name(key) + work.query())), value(key, options));
+    }
+
+    /**
+     * Keyed writes have their own keys, or plain writes would store their idempotency records. After a join, so have
+     * plain writes, so that reads keep finding records from before the join.
+     */
+    private String writtenName(int key) {
+        if (work == Work.PUT_KEYED) {
+            return "keyed-" + key;
+        }
+        return options.setup().contains(Setup.JOIN) ? "plain-" + key : name(key);
     }
 
     /** Writes the keys, in one request if the store supports that. Returns whether all were written. */
@@ -131,7 +146,9 @@ final class Session implements AutoCloseable {
     }
 
     private boolean isSumRight() throws IOException {
-        Client.Answer reply = kadmos().ask("POST", "/kv/counter?add=1", NO_BODY);
+        Client.Answer reply = work == Work.ADD_KEYED
+                ? kadmos().ask("POST", "/kv/keyed-counter?add=1", Client.idempotencyKey(), NO_BODY)
+                : kadmos().ask("POST", "/kv/counter?add=1", NO_BODY);
         long before = sum;
         if (reply.status() < FIRST_FAILURE && reply.body().length > 0) {
             sum = Long.parseLong(text(reply.body()).strip());

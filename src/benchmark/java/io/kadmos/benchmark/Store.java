@@ -49,8 +49,20 @@ enum Store {
     KADMOS_RELEASED("an earlier Kadmos") {
         @Override
         List<String> command(Places places, int node, List<String> java) {
-            return KADMOS_UNCACHED.command(places, node, java).stream()
-                    .map(word -> word.equals(JAR) ? System.getProperty("released.jar") : word).toList();
+            return withReleasedJar(KADMOS_UNCACHED.command(places, node, java));
+        }
+    },
+
+    /** The jar of this build alone, in a cluster that the earlier version has bootstrapped. */
+    KADMOS_UPGRADED("an upgraded Kadmos") {
+        @Override
+        List<String> command(Places places, int node, List<String> java) {
+            return KADMOS_UNCACHED.command(places, node, java);
+        }
+
+        @Override
+        List<String> atBootstrap(List<String> command) {
+            return withReleasedJar(command);
         }
     },
     /** The {@code etcd} executable on the PATH, accessed through its JSON gateway. */
@@ -63,12 +75,13 @@ enum Store {
                     "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer,
                     "--initial-advertise-peer-urls", peer, "--initial-cluster",
                     places.all((i, port) -> "node-" + i + "=http://127.0.0.1:" + port), "--log-level", "warn",
-                    "--logger", "zap", "--quota-backend-bytes", Long.toString(8L << 30));
+                    "--logger", "zap", "--quota-backend-bytes", Long.toString(8L << 30),
+                    "--listen-metrics-urls=http://127.0.0.1:" + places.management().get(node));
         }
 
         @Override
         String health(Places places, int node) {
-            return "http://127.0.0.1:" + places.clients().get(node) + "/health";
+            return "http://127.0.0.1:" + places.management().get(node) + "/health";
         }
 
         @Override
@@ -152,6 +165,15 @@ enum Store {
 
     /** The command line that starts a node. */
     abstract List<String> command(Places places, int node, List<String> java);
+
+    /** The command line of an initial member's first start. */
+    List<String> atBootstrap(List<String> command) {
+        return command;
+    }
+
+    private static List<String> withReleasedJar(List<String> command) {
+        return command.stream().map(word -> word.equals(JAR) ? System.getProperty("released.jar") : word).toList();
+    }
 
     /** The name in a chart. */
     String label() {

@@ -10,6 +10,8 @@ enum Work {
     LOCAL(0, "?consistency=local"),
     /** Writes that a majority has made durable. */
     PUT(100, ""),
+    /** The same with an {@code Idempotency-Key}. etcd has no such header, and runs the plain write. */
+    PUT_KEYED(100, ""),
     /** 90% reads and 10% writes. */
     MIX(10, ""),
     /** A hundred writes in one request. */
@@ -18,6 +20,8 @@ enum Work {
     BATCH_GET(0, ""),
     /** All clients add to one counter. */
     ADD(100, ""),
+    /** The same with an {@code Idempotency-Key}, to another counter. */
+    ADD_KEYED(100, ""),
     /** All clients compare-and-set one key. All attempts for one write count as one request. */
     HOT(100, ""),
     /** Each client compares and writes its own two keys in a transaction. */
@@ -54,7 +58,7 @@ enum Work {
     /** Whether the benchmark can run this workload on a store. */
     boolean runsOn(Store store) {
         return switch (this) {
-            case GET, PUT, MIX -> true;
+            case GET, PUT, PUT_KEYED, MIX -> true;
             case TXN, TXN_KEYED, TXN_HOT, TXN_GET -> store != Store.ETCD_GRPC;
             default -> store.isKadmos();
         };

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -27,14 +30,24 @@ public final class ZonesBenchmark {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** The life of one key, in this order. */
+    /** The life of one key in this order, and then requests for keys that exist. */
     private enum Step {
-        CREATE, GET, OVERWRITE, COMPARE_AND_SET, DELETE
+        CREATE, GET, OVERWRITE, COMPARE_AND_SET, DELETE,
+        /** With an {@code Idempotency-Key}, to a key whose write history is full. etcd runs the plain request. */
+        KEYED_OVERWRITE, KEYED_COMPARE_AND_SET,
+        /** The first read of a key that was written during the {@link Setup}, and so before a join. */
+        GET_OF_OLD_KEY
     }
+
+    /** The keys of the setup that measured rounds have read. Other rounds read the first key. */
+    private static final AtomicInteger OLD_KEYS_READ = new AtomicInteger();
 
     private ZonesBenchmark() {}
 
-    /** Takes {@code store}, {@code warm-up}, {@code value-bytes} and {@code rounds} of {@link LoadOptions}. */
+    /**
+     * Takes {@code store}, {@code warm-up}, {@code value-bytes}, {@code keys} and {@code rounds} of
+     * {@link LoadOptions}, and for Kadmos {@code setup}. There must be more keys than three times the rounds.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         for (LoadOptions options : LoadOptions.parse(arguments)) {
             if (options.store().isKadmos()) {
@@ -46,12 +59,12 @@ public final class ZonesBenchmark {
     }
 
     private static void measureKadmos(LoadOptions options) throws IOException, InterruptedException {
-        try (Nodes nodes = Nodes.start(options.store(), NODES, options.java());
+        try (Nodes nodes = Setup.start(options);
                 Network network = new Network(nodes.peerPorts())) {
             long warmNanos = System.nanoTime() + Duration.ofSeconds(options.warmUpSeconds()).toNanos();
             Load.sideBySide(NODES, node -> () -> {
                 while (System.nanoTime() < warmNanos) {
-                    medians(options, nodes.ports().get(node), UNMEASURED_ROUNDS);
+                    medians(options, nodes.ports().get(node), UNMEASURED_ROUNDS, () -> 0);
                 }
                 return node;
             });
@@ -66,6 +79,7 @@ public final class ZonesBenchmark {
         try (TcpDelay delay = new TcpDelay(ROUND_TRIP);
                 Nodes nodes = Nodes.start(Store.ETCD, (places, node, _) -> behind(delay, places, node), NODES,
                         List.of(), Files.createTempDirectory("kadmos-benchmark"))) {
+            new Load(nodes.ports(), options).fill();
             for (int port : nodes.ports()) {
                 try (Client client = new Client(port)) {
                     JsonNode status = post(client, "/v3/maintenance/status", "{}");
@@ -85,22 +99,29 @@ public final class ZonesBenchmark {
     }
 
     private static void print(LoadOptions options, String node, int port) throws IOException {
-        medians(options, port, UNMEASURED_ROUNDS);
-        Map<Step, Double> medians = medians(options, port, options.rounds());
+        medians(options, port, UNMEASURED_ROUNDS, () -> 0);
+        Map<Step, Double> medians = medians(options, port, options.rounds(),
+                () -> 1 + OLD_KEYS_READ.getAndIncrement() % (options.keys() - 1));
         System.out.println(options.store() + ", " + node + ", median in ms (times a GET): " + medians.entrySet()
                 .stream().map(step -> "%s %.1f (%.2f)".formatted(step.getKey(), step.getValue(),
                         step.getValue() / medians.get(Step.GET)))
                 .collect(Collectors.joining(", ")));
     }
 
-    private static Map<Step, Double> medians(LoadOptions options, int port, int rounds) throws IOException {
+    private static Map<Step, Double> medians(LoadOptions options, int port, int rounds, IntSupplier oldKeys)
+            throws IOException {
         long[][] nanos = new long[Step.values().length][rounds];
         try (Client client = new Client(port)) {
             for (int round = 0; round < rounds; round++) {
-                String key = "key-" + port + "-" + System.nanoTime();
+                String newKey = "key-" + port + "-" + System.nanoTime();
                 byte[] value = Session.value(round, options);
                 String version = "";
                 for (Step step : Step.values()) {
+                    String key = switch (step) {
+                        case KEYED_OVERWRITE, KEYED_COMPARE_AND_SET -> "keyed-" + port;
+                        case GET_OF_OLD_KEY -> Session.name(oldKeys.getAsInt());
+                        default -> newKey;
+                    };
                     long startNanos = System.nanoTime();
                     version = options.store().isKadmos()
                             ? askKadmos(client, step, key, value, version)
@@ -123,7 +144,10 @@ public final class ZonesBenchmark {
         String path = "/kv/" + key;
         return successful(switch (step) {
             case CREATE, OVERWRITE -> client.ask("PUT", path, value);
-            case GET -> client.ask("GET", path, new byte[0]);
+            case KEYED_OVERWRITE -> client.ask("PUT", path, Client.idempotencyKey(), value);
+            case KEYED_COMPARE_AND_SET ->
+                client.ask("PUT", path, Client.idempotencyKey() + "If-Match: " + version + "\r\n", value);
+            case GET, GET_OF_OLD_KEY -> client.ask("GET", path, new byte[0]);
             case COMPARE_AND_SET -> client.ask("PUT", path, "If-Match: " + version + "\r\n", value);
             case DELETE -> client.ask("DELETE", path, new byte[0]);
         }).entityTag();
@@ -136,14 +160,15 @@ public final class ZonesBenchmark {
         String put = "{%s,\"value\":\"%s\"}".formatted(named,
                 Transactions.base64(new String(value, StandardCharsets.US_ASCII)));
         JsonNode response = switch (step) {
-            case CREATE, OVERWRITE -> post(client, "/v3/kv/put", put);
-            case GET -> post(client, "/v3/kv/range", "{" + named + "}");
-            case COMPARE_AND_SET -> post(client, "/v3/kv/txn", """
+            case CREATE, OVERWRITE, KEYED_OVERWRITE -> post(client, "/v3/kv/put", put);
+            case GET, GET_OF_OLD_KEY -> post(client, "/v3/kv/range", "{" + named + "}");
+            case COMPARE_AND_SET, KEYED_COMPARE_AND_SET -> post(client, "/v3/kv/txn", """
                     {"compare":[{%s,"target":"MOD","mod_revision":%s}],"success":[{"request_put":%s}]}"""
                     .formatted(named, version, put));
             case DELETE -> post(client, "/v3/kv/deleterange", "{" + named + "}");
         };
-        if (step == Step.COMPARE_AND_SET && !response.path("succeeded").asBoolean(false)) {
+        boolean compares = step == Step.COMPARE_AND_SET || step == Step.KEYED_COMPARE_AND_SET;
+        if (compares && !response.path("succeeded").asBoolean(false)) {
             throw new IOException("a comparison has failed: " + response);
         }
         return response.at("/header/revision").toString();
