@@ -89,6 +89,9 @@ final class ReleasedDataIT {
                 node.awaitMetric("kadmos_transaction_aborts_total\\S* [1-9]"); // the one that was open
                 new ReleasedValues(node).verifyLease(lease(expected));
             }
+            if (expected.containsKey("keyed-counter")) { // since 0.6.0
+                new ReleasedValues(node).verifyIdempotencyRecords();
+            }
             assertThat(node.data().resolve("identity")).hasContent(identity);
         }
     }
@@ -102,6 +105,7 @@ final class ReleasedDataIT {
             node.start();
             node.awaitReady();
             assertThat(node.post("/cluster/import", backup).statusCode()).isEqualTo(200);
+            assertThat(node.data().resolve("identity")).content().as("of a new cluster").contains("\nformat=5\n");
             Map<String, ObjectNode> imported = export(node);
             Map<String, ObjectNode> expected = entries(backup);
             assertThat(imported).containsOnlyKeys(expected.keySet());

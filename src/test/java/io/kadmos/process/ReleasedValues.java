@@ -53,6 +53,15 @@ final class ReleasedValues {
                 .statusCode()).isEqualTo(200);
     }
 
+    /** Retries twelve additions, of which the release had moved four from the history to idempotency records. */
+    void verifyIdempotencyRecords() throws Exception {
+        for (int index = 1; index <= 12; index++) {
+            assertThat(node.send(node.request("/kv/keyed-counter?add=1").header("Idempotency-Key", "addition-" + index)
+                    .POST(BodyPublishers.noBody()))).isBetween(200, 204);
+        }
+        assertThat(node.get("keyed-counter").body().strip()).isEqualTo("12");
+    }
+
     /** The holder can renew and release its lease. */
     void verifyLease(String lease) throws Exception {
         assertThat(send("LOCK", "/kv/lock/leased?lease&ttl=1h", "another holder").statusCode()).isEqualTo(423);
