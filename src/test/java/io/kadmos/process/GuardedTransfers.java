@@ -112,7 +112,7 @@ final class GuardedTransfers implements AutoCloseable {
         return Long.parseLong(response.path("results").path(result).required("text").asString());
     }
 
-    /** Empty if neither list is known to have run. Version 0.5.0 responds to a lease with 400. */
+    /** Empty if neither list is known to have run. */
     private Optional<JsonNode> transact(String body) throws InterruptedException {
         return send("POST", "/txn", body.replace('\'', '"'))
                 .filter(response -> response.statusCode() == 200 || response.statusCode() == 412)

@@ -47,11 +47,17 @@ final class ReleaseUpgradeIT {
                 node.awaitReady();
             }
             try (Phase phase = new Phase("upgrade and rollback", cluster);
-                    GuardedTransfers transfers = new GuardedTransfers(cluster)) {
-                roll(cluster, current, () -> awaitGuardedTransfers(cluster, transfers));
+                    GuardedTransfers transfers = new GuardedTransfers(cluster);
+                    RetriedAdditions additions = new RetriedAdditions(cluster)) {
+                Runnable awaitProgress = () -> {
+                    awaitGuardedTransfers(cluster, transfers);
+                    additions.awaitProgress();
+                };
+                additions.awaitProgress();
+                roll(cluster, current, awaitProgress);
                 String backup = export(cluster.nodes().getFirst());
                 assertThat(backup).endsWith("\"consistent\":true}\n");
-                roll(cluster, previous, () -> awaitGuardedTransfers(cluster, transfers));
+                roll(cluster, previous, awaitProgress);
                 await("the import of a newer backup").atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
                         .until(() -> cluster.nodes().getFirst().post("/cluster/import", backup).statusCode() == 200);
                 phase.end();
@@ -61,29 +67,28 @@ final class ReleaseUpgradeIT {
     }
 
     @Test
-    void thePreviousReleaseNeverPassesTheLockOfAGuardedTransaction(@TempDir Path classes) throws Exception {
+    void thePreviousReleaseAbortsAnAbandonedGuardedTransaction(@TempDir Path classes) throws Exception {
         MutantLoader.write("io.kadmos.dht.register.transaction.TransactionRecords#store", HaltAtCommit.class, classes);
         Release previous = previousRelease();
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"))) {
             ProcessNode node = cluster.addInitialMember("alone", ProcessCluster.SECRET);
 
-            haltInAGuardedTransaction(node, classes, "-D" + HaltAtCommit.TTL + "=PT1H");
-            previous.start(node);
+            previous.start(node); // it could not open the directory of a cluster that this version has bootstrapped
             node.awaitReady();
-            assertThat(node.get("job").statusCode()).isGreaterThanOrEqualTo(500);
-            assertThat(node.put("job", "lost")).isGreaterThanOrEqualTo(500);
             node.kill();
-
             haltInAGuardedTransaction(node, classes);
+
             previous.start(node);
             node.awaitReady();
-            await("the expiry of the record").atMost(TIMEOUT).until(() -> node.get("job").body().equals("old"));
+
+            assertThat(await().atMost(TIMEOUT).until(() -> node.get("job"), read -> read.statusCode() < 500).body())
+                    .isEqualTo("old");
             await().atMost(TIMEOUT).until(() -> node.put("job", "later") == 204);
         }
     }
 
-    private static void haltInAGuardedTransaction(ProcessNode node, Path classes, String... options) throws Exception {
-        node.startWithClasses(classes, List.of(options));
+    private static void haltInAGuardedTransaction(ProcessNode node, Path classes) throws Exception {
+        node.startWithClasses(classes, List.of("-D" + HaltAtCommit.TTL + "=PT1H"));
         node.awaitReady();
         await().atMost(TIMEOUT).until(() -> node.put("job", "old") < 300 && areGuardsOn(node));
         String lease = await().atMost(TIMEOUT).until(() -> node.send(
@@ -103,19 +108,13 @@ final class ReleaseUpgradeIT {
                 feature -> feature.path("name").asString().equals("lease-guards") && feature.path("on").asBoolean());
     }
 
-    /** Guards are locked beside an older node and read without one. Only older nodes refuse them. */
+    /** Both versions have guards and snapshots, so every mix of them must. */
     private static void awaitGuardedTransfers(ProcessCluster cluster, GuardedTransfers transfers) {
-        List<ProcessNode> upgraded = cluster.nodes().stream().filter(node -> await().atMost(TIMEOUT)
-                .until(() -> node.cluster(""), status -> status.has("features")).path("features")
-                .findValuesAsString("name").contains("lease-guards")).toList();
-        for (ProcessNode node : upgraded) {
-            await().atMost(TIMEOUT).until(() -> areGuardsOn(node) == (upgraded.size() == NAMES.size()));
+        for (ProcessNode node : cluster.nodes()) {
+            await().atMost(TIMEOUT).until(() -> areGuardsOn(node));
         }
-        if (!upgraded.isEmpty()) {
-            transfers.awaitProgress();
-            assertThat(export(upgraded.getFirst())).as("a snapshot needs a majority of upgraded nodes")
-                    .endsWith("{\"keys\":1,\"consistent\":" + (upgraded.size() > 1) + "}\n");
-        }
+        transfers.awaitProgress();
+        assertThat(export(cluster.nodes().getFirst())).endsWith("{\"keys\":1,\"consistent\":true}\n");
     }
 
     private static String export(ProcessNode node) {
