@@ -3,11 +3,11 @@ package io.kadmos.dht.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
-import org.junit.jupiter.api.Test;
 
 class ManifestTest {
 

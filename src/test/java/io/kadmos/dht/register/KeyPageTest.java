@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
-import org.junit.jupiter.api.Test;
 
 class KeyPageTest {
 

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.IdPrefix;
@@ -34,8 +36,6 @@ import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.FakeLoop;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the index always has exactly one entry for each row, except for idempotency records, which have none. */
 class KeyIndexTest {
