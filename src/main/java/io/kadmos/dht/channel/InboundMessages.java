@@ -13,8 +13,9 @@ import io.kadmos.dht.id.Id;
  */
 final class InboundMessages {
 
-    /** Maximum number of incomplete messages per peer. */
+    /** Maximum number of incomplete long messages per peer. */
     static final int MAX_PER_PEER = 8;
+    static final int MAX_SHORT_PER_PEER = 2 * OutboundQueue.MAX_ACTIVE_SHORT;
     /** Maximum number of incomplete messages across all peers, regardless of size. */
     static final int MAX_OPEN = 1_024;
     /** How many completed messages are remembered, so that a late duplicate part does not restart reassembly. */
@@ -87,8 +88,11 @@ final class InboundMessages {
     }
 
     private boolean hasCapacity(Id from, int totalBytes) {
-        return open.size() < MAX_OPEN && bytes + totalBytes <= maxBytes
-                && open.keySet().stream().filter(key -> key.peer().equals(from)).count() < MAX_PER_PEER;
+        boolean isShort = OutboundQueue.isShort(totalBytes);
+        int limit = isShort ? MAX_SHORT_PER_PEER : MAX_PER_PEER;
+        return open.size() < MAX_OPEN && bytes + totalBytes <= maxBytes && (open.size() < limit
+                || open.entrySet().stream().filter(each -> each.getKey().peer().equals(from)
+                        && OutboundQueue.isShort(each.getValue().totalBytes()) == isShort).count() < limit);
     }
 
     private void remove(Key key) {

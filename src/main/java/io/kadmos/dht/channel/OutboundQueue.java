@@ -10,16 +10,20 @@ import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.id.Contact;
 
 /**
- * The large messages for one peer. Up to four are in flight at once, served round-robin within one congestion window;
+ * The large messages for one peer. A limited number are in flight, served round-robin within one congestion window;
  * the others are queued (protocol.md W7, W16). Times are uptime in nanoseconds.
  */
 final class OutboundQueue {
 
     /**
-     * Maximum number of messages in flight to one peer: half of what a peer accepts, so that abandoned messages do not
-     * block new ones at the peer.
+     * Maximum number of long messages in flight to one peer: half of what a peer accepts, so that abandoned messages do
+     * not block new ones at the peer.
      */
     static final int MAX_ACTIVE = 4;
+    /** The same limit for short messages. With that of the long ones, a peer would get four values per round trip. */
+    static final int MAX_ACTIVE_SHORT = 64;
+    /** A message of at most this size is short. Its parts usually leave in one turn. */
+    private static final int SHORT_BYTES = 5 << 10;
     /** A message of this size begins only when the earlier ones of this size have nothing to send. */
     private static final int ORDERED_BYTES = 512 << 10;
     /**
@@ -34,6 +38,8 @@ final class OutboundQueue {
     /** The messages in flight; the first has the next turn. */
     private final Deque<OutboundMessage> active = new ArrayDeque<>();
     private final Deque<Queued> waiting = new ArrayDeque<>();
+    private final Deque<Queued> waitingShort = new ArrayDeque<>();
+    private int activeShort;
     private Contact to;
     private int bytes;
     /** When to send a loss probe. Only one is sent until the window opens again. */
@@ -50,13 +56,17 @@ final class OutboundQueue {
         this.outboxes = outboxes;
     }
 
+    static boolean isShort(int messageBytes) {
+        return messageBytes <= SHORT_BYTES;
+    }
+
     /** The length of all its messages. */
     int bytes() {
         return bytes;
     }
 
     boolean isEmpty() {
-        return active.isEmpty() && waiting.isEmpty();
+        return active.isEmpty() && waiting.isEmpty() && waitingShort.isEmpty();
     }
 
     /** Queues a message; all go to the newest address of the peer. */
@@ -64,7 +74,7 @@ final class OutboundQueue {
         Queued large = new Queued(id, message, Sending.underWay());
         to = newest;
         bytes += message.length;
-        waiting.add(large);
+        (isShort(message.length) ? waitingShort : waiting).add(large);
         return large.sending();
     }
 
@@ -101,15 +111,11 @@ final class OutboundQueue {
     long advance(long nowNanos) {
         dropEnded();
         path.age(nowNanos);
-        while (active.size() < MAX_ACTIVE && !waiting.isEmpty()) {
-            Queued large = waiting.remove();
-            if (large.sending().state() == Sending.State.UNDER_WAY) {
-                probe(size.search(nowNanos));
-                int maxPartBytes = size.bytes() - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
-                active.add(new OutboundMessage(large.id(), large.message(), maxPartBytes, path, large.sending()));
-            } else {
-                bytes -= large.message().length;
-            }
+        while (activeShort < MAX_ACTIVE_SHORT && !waitingShort.isEmpty()) {
+            activate(waitingShort.remove(), nowNanos);
+        }
+        while (active.size() - activeShort < MAX_ACTIVE && !waiting.isEmpty()) {
+            activate(waiting.remove(), nowNanos);
         }
         long timeoutNanos = path.timeoutNanos();
         long dueNanos = active.isEmpty() ? Long.MAX_VALUE : nowNanos + timeoutNanos;
@@ -123,6 +129,17 @@ final class OutboundQueue {
         sendParts(nowNanos);
         dueNanos = Math.min(dueNanos, probeForLoss(nowNanos));
         return active.isEmpty() || !size.isRaised() ? dueNanos : Math.min(dueNanos, nowNanos + checkNanos);
+    }
+
+    private void activate(Queued large, long nowNanos) {
+        if (large.sending().state() == Sending.State.UNDER_WAY) {
+            probe(size.search(nowNanos));
+            int maxPartBytes = size.bytes() - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
+            active.add(new OutboundMessage(large.id(), large.message(), maxPartBytes, path, large.sending()));
+            activeShort += isShort(large.message().length) ? 1 : 0;
+        } else {
+            bytes -= large.message().length;
+        }
     }
 
     private boolean isStalled(long nowNanos) {
@@ -144,6 +161,7 @@ final class OutboundQueue {
     /** Ends all messages; those that were not delivered have failed. */
     void close() {
         active.forEach(large -> large.sending().abandon());
+        waitingShort.forEach(large -> large.sending().abandon());
         waiting.forEach(large -> large.sending().abandon());
     }
 
@@ -155,6 +173,7 @@ final class OutboundQueue {
             if (state != Sending.State.UNDER_WAY) {
                 messages.remove();
                 bytes -= large.totalBytes();
+                activeShort -= isShort(large.totalBytes()) ? 1 : 0;
             }
             if (state == Sending.State.FAILED) {
                 new Frame.Abandon(large.id()).writeTo(outboxes.reserve(to, Frame.ABANDON_BYTES));
@@ -164,10 +183,13 @@ final class OutboundQueue {
 
     private void sendParts(long nowNanos) {
         int passed = 0;
+        int underWay = partsUnderWay();
         while (passed < active.size()) {
             OutboundMessage large = active.remove();
             active.add(large);
-            passed = takeTurn(large, nowNanos) ? 0 : passed + 1;
+            int before = large.underWay();
+            passed = takeTurn(large, underWay, nowNanos) ? 0 : passed + 1;
+            underWay += large.underWay() - before;
         }
     }
 
@@ -175,9 +197,9 @@ final class OutboundQueue {
      * Sends one turn's parts if the window is open. A turn ends at a part that the peer acknowledges, even slightly
      * beyond the window. Otherwise delivered but unacknowledged parts would fill the window until they time out.
      */
-    private boolean takeTurn(OutboundMessage large, long nowNanos) {
+    private boolean takeTurn(OutboundMessage large, int underWay, long nowNanos) {
         if (large.next() == OutboundMessage.NONE
-                || !(large.isAwaited() || (!yields(large) && path.hasCapacity(partsUnderWay())))) {
+                || !(large.isAwaited() || (!yields(large) && path.hasCapacity(underWay)))) {
             return false;
         }
         sendTurn(large, nowNanos);
@@ -211,9 +233,12 @@ final class OutboundQueue {
 
     /** Chunks that took turns would all arrive at once, and the network and the disk would then idle alternately. */
     private boolean yields(OutboundMessage large) {
+        if (large.hasBegun() || large.totalBytes() < ORDERED_BYTES) {
+            return false;
+        }
         for (OutboundMessage other : active) {
-            if (other.id() - large.id() < 0 && Math.min(other.totalBytes(), large.totalBytes()) >= ORDERED_BYTES
-                    && !large.hasBegun() && other.next() != OutboundMessage.NONE) {
+            if (other.id() - large.id() < 0 && other.totalBytes() >= ORDERED_BYTES
+                    && other.next() != OutboundMessage.NONE) {
                 return true;
             }
         }

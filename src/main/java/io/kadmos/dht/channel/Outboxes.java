@@ -68,8 +68,15 @@ final class Outboxes {
         }
     }
 
-    /** Sends a frame at once, in a datagram of its own. */
+    /**
+     * Sends a frame at once, in a datagram of its own. The peer's earlier frames leave first, because an early ACCEPT
+     * that overtakes its PREPARE is declined (protocol.md R27).
+     */
     void sendAlone(Contact to, int frameBytes, Consumer<ByteBuffer> frame) {
+        Outbox earlier = open.get(to);
+        if (earlier != null) {
+            sendOutbox(earlier);
+        }
         Outbox outbox = single != null && single.hasCapacity(frameBytes)
                 ? single.reuseFor(to)
                 : new Outbox(to, frameBytes);

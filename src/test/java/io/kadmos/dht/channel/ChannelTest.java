@@ -85,6 +85,38 @@ class ChannelTest {
     }
 
     @Test
+    void keepsASmallMessageAheadOfALaterPartWithItsOwnDatagram() {
+        List<Integer> sentBytes = new ArrayList<>();
+        Outboxes outboxes = new Outboxes(1_000, stage, outbox -> sentBytes.add(outbox.frames().position()));
+        outboxes.append(bob.contact(), 10, out -> out.put(new byte[10]));
+        outboxes.append(bob.contact(), 1_300, out -> out.put(new byte[1_300]));
+        stage.run(SECOND);
+        assertThat(sentBytes).hasSize(2).isSorted();
+    }
+
+    @Test
+    void deliversManyShortMessagesBeforeTheLongOnesThatPrecedeThem() {
+        stage.latency(Duration.ofMillis(10), Duration.ZERO);
+        for (int i = 0; i < OutboundQueue.MAX_ACTIVE; i++) {
+            alice.channel().send(bob.contact(), message(1 << 20).array());
+        }
+        for (int i = 0; i < OutboundQueue.MAX_ACTIVE_SHORT; i++) {
+            alice.channel().send(bob.contact(), message(1_500).array());
+        }
+        stage.run(Duration.ofMillis(100));
+        assertThat(bob.messages()).hasSize(OutboundQueue.MAX_ACTIVE_SHORT).allMatch(each -> each.length() == 1_500);
+    }
+
+    @Test
+    void limitsUnfinishedShortMessagesApartFromTheLongOnes() {
+        for (int message = 1; message <= InboundMessages.MAX_SHORT_PER_PEER + 1; message++) {
+            arriveFromAlice(firstPart(message, 2_000));
+        }
+        arriveFromAlice(firstPart(0, 10_000));
+        assertThat(bob.drops()).containsExactly(DropReason.OVERLOAD);
+    }
+
+    @Test
     void resendsLittleOnACleanNetwork() {
         alice.channel().send(bob.contact(), message(1 << 20).array());
         stage.run(Duration.ofSeconds(5));
