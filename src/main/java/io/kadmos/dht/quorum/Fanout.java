@@ -23,6 +23,7 @@ public final class Fanout {
     private int asked;
     private int ended;
     private boolean cancelled;
+    private boolean isStarted;
 
     /**
      * Creates a fan-out that has not started.
@@ -41,6 +42,7 @@ public final class Fanout {
 
     /** Sends the first wave now, and the second wave after this delay at the latest. */
     public void start(int firstWave, EventLoop loop, Duration delay) {
+        isStarted = true;
         hedge.cancel();
         hedge = loop.schedule(delay, () -> {
             overdue.run();
@@ -50,11 +52,13 @@ public final class Fanout {
     }
 
     /**
-     * Sends the request to the first member alone. The caller must {@link #start} when that member has responded.
+     * Sends the request to the first member alone. The caller must {@link #start} when that member has responded, or
+     * call this method again, which only sets a new time limit.
      *
      * @param late runs instead if the member takes longer than the patience
      */
     public void askFirst(EventLoop loop, Duration patience, Runnable late) {
+        hedge.cancel();
         hedge = loop.schedule(patience, late);
         ask(1);
     }
@@ -62,6 +66,11 @@ public final class Fanout {
     /** The members that the request was sent to. */
     public List<Member> asked() {
         return members.subList(0, asked);
+    }
+
+    /** Sends the second wave now, because the first one cannot suffice. A late response still counts as overdue. */
+    public void askAll() {
+        ask(members.size());
     }
 
     /** Sends the request to all remaining members. */
@@ -89,7 +98,7 @@ public final class Fanout {
         }
         ended++;
         responded.accept(member, result);
-        if (!cancelled && ended == asked) {
+        if (!cancelled && isStarted && ended == asked) {
             widen();
         }
     }

@@ -86,6 +86,16 @@ final class QuorumRead {
                 .anyMatch(each -> each.header() != null && each.header().accepted().epoch() == configuration.epoch());
     }
 
+    /** Whether a member has returned a record of an older epoch, which no quorum can confirm (protocol.md R9). */
+    boolean sawOlderEpoch() {
+        for (ReplicaValue each : held.values()) {
+            if (each.header() != null && each.header().accepted().epoch() != configuration.epoch()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private Step step() {
         int epoch = configuration.epoch();
         ReplicaValue newest = null;

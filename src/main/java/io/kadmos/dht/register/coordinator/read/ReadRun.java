@@ -190,6 +190,9 @@ public final class ReadRun {
             Step step = result instanceof CallResult.Responded(var response, _)
                     ? read.responded(member, response)
                     : read.failed(member);
+            if (step instanceof Step.Wait && read.sawOlderEpoch()) {
+                fanout.askAll();
+            }
             if (!(step instanceof Step.Wait)) {
                 end(step);
             } else if (read.dependsOnlyOn(gateway.members()::isSuspected)) {
