@@ -10,6 +10,9 @@ public enum Bodies {
     /** The largest value that counts as small, in bytes. */
     public static final int SMALL_BYTES = 256;
 
+    /** The largest value of medium size, which takes a few datagrams but no memory permit, in bytes. */
+    public static final int MEDIUM_BYTES = 10 << 10;
+
     /** Whether the response includes a value of this length. */
     public boolean carries(int valueBytes) {
         return this == ALWAYS || valueBytes <= SMALL_BYTES;

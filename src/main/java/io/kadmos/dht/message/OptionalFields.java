@@ -7,10 +7,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.message.Request.AcceptIf;
 import io.kadmos.dht.message.Request.Hello;
 import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Request.OfferBootstrapRecord;
+import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.message.Response.AlreadyBootstrapped;
 import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Disagrees;
@@ -42,15 +44,14 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x55: the features of a blank node's version, or those of a bootstrap record: u16
  * tag 0x4c: a state transfer accepts a long page: no bytes
  * tag 0x44: the fingerprint of each response in the message, or zero if it is no state transfer page: u64 ...
- * tag 0x45: a promised key had no chosen record in the previous epoch: no bytes
  * </pre>
  *
- * {@link ListingFields} has the tags of range listings.
+ * {@link ListingFields} has the tags of range listings, and {@link RoundFields} those of rounds.
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
         @Nullable Endpoint competitor, ListingFields listing, ClosedTimestamp closedTimestamp, boolean isRestored,
         Announcement announcement, FeatureSet features, boolean isLongPage, List<Long> fingerprints,
-        boolean wasAbsent) {
+        RoundFields round) {
 
     private static final int MANDATORY_TAG = 0x80;
     private static final int TAG_TRACE = 0x54;
@@ -64,7 +65,6 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_FEATURES = 0x55;
     private static final int TAG_LONG_PAGE = 0x4c;
     private static final int TAG_FINGERPRINTS = 0x44;
-    private static final int TAG_WAS_ABSENT = 0x45;
 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
@@ -92,7 +92,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case ListStateTransfer list when list.isLong() -> out.u8(TAG_LONG_PAGE).u16(0);
             case StateTransferPage page -> writePages(List.of(page), out);
             case SlotsListed(var replies) -> writePages(replies, out);
-            case Promised promised when promised.wasAbsent() -> out.u8(TAG_WAS_ABSENT).u16(0);
+            case Prepare prepare -> RoundFields.write(prepare, out);
+            case AcceptIf early -> RoundFields.write(early.requiredRows(), out);
+            case Promised promised -> RoundFields.write(promised, out);
             case Message _ -> {
                 // It has no optional field of its own.
             }
@@ -158,14 +160,14 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
         boolean isRestored = false;
         boolean isLongPage = false;
-        boolean wasAbsent = false;
+        RoundFields round = new RoundFields();
         List<Long> fingerprints = List.of();
         Announcement announcement = Announcement.NONE;
         FeatureSet features = FeatureSet.NONE;
         while (bytes.hasRemaining()) {
             int tag = Byte.toUnsignedInt(bytes.get());
             int length = readLength(bytes);
-            if ((tag & MANDATORY_TAG) != 0) {
+            if ((tag & MANDATORY_TAG) != 0 && tag != RoundFields.TAG_REQUIRED_ROW) {
                 throw new MessageCodec.UnknownPartException("mandatory field " + tag);
             }
             int end = bytes.position() + length;
@@ -189,14 +191,14 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 fingerprints = Stream.generate(bytes::getLong).limit(length / Long.BYTES).toList();
             } else {
                 listing.read(tag, bytes.slice(bytes.position(), length));
+                round.read(tag, bytes.slice(bytes.position(), length));
             }
-            wasAbsent |= tag == TAG_WAS_ABSENT && length == 0;
             isRestored |= tag == TAG_RESTORED && length == 0;
             isLongPage |= tag == TAG_LONG_PAGE && length == 0;
             bytes.position(end);
         }
         return new OptionalFields(trace, cause, agreedMillis, start, competitor, listing, closedTimestamp, isRestored,
-                announcement, features, isLongPage, fingerprints, wasAbsent);
+                announcement, features, isLongPage, fingerprints, round);
     }
 
     private static int readLength(ByteBuffer bytes) {
@@ -231,7 +233,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case StateTransferPage page -> completePage(page, 0);
             case SlotsListed(var replies) -> new SlotsListed(
                     IntStream.range(0, replies.size()).mapToObj(i -> completePage(replies.get(i), i)).toList());
-            case Promised(var header, var body, var full, _) when wasAbsent -> new Promised(header, body, full, true);
+            case Prepare prepare -> round.complete(prepare);
+            case AcceptIf early -> round.complete(early);
+            case Promised promised -> round.complete(promised);
             case Message other -> other;
         };
     }

@@ -158,8 +158,25 @@ public sealed interface Request extends Message {
      * CASPaxos phase 1: a gateway asks a member to promise a ballot. Before the response, a promise ceiling at or above
      * the ballot's timestamp is durable (protocol.md R3), as is the returned record (protocol.md R5). Response:
      * {@link Response.Promised} or a {@link Response.Refusal}.
+     *
+     * @param wantsMediumBody whether to return a body of up to {@link Bodies#MEDIUM_BYTES} in any case
+     * @param requiredRows the rows that the member compares with its own (protocol.md R30)
      */
-    record Prepare(SlotEpoch where, Key key, Ballot ballot, Bodies bodies) implements KeyRequest {
+    record Prepare(SlotEpoch where, Key key, Ballot ballot, Bodies bodies, boolean wantsMediumBody,
+            List<RowBallot> requiredRows) implements KeyRequest {
+
+        public Prepare {
+            requiredRows = RowBallot.checked(requiredRows);
+        }
+
+        public Prepare(SlotEpoch where, Key key, Ballot ballot, Bodies bodies) {
+            this(where, key, ballot, bodies, false, List.of());
+        }
+
+        /** Whether the response includes a value of this length. */
+        public boolean carries(int valueBytes) {
+            return bodies.carries(valueBytes) || (wantsMediumBody && valueBytes <= Bodies.MEDIUM_BYTES);
+        }
 
         @Override
         public long reading() {
@@ -198,8 +215,18 @@ public sealed interface Request extends Message {
      * {@link Response.Accepted} or a {@link Response.Refusal}.
      *
      * @param basis the accepted ballot of the record from which this one is derived
+     * @param requiredRows the rows that the member must hold too (protocol.md R30)
      */
-    record AcceptIf(SlotEpoch where, Key key, Ballot basis, StoredRecord record) implements KeyRequest {
+    record AcceptIf(SlotEpoch where, Key key, Ballot basis, StoredRecord record,
+            List<RowBallot> requiredRows) implements KeyRequest {
+
+        public AcceptIf {
+            requiredRows = RowBallot.checked(requiredRows);
+        }
+
+        public AcceptIf(SlotEpoch where, Key key, Ballot basis, StoredRecord record) {
+            this(where, key, basis, record, List.of());
+        }
 
         @Override
         public long reading() {

@@ -59,9 +59,9 @@ final class RequestCodec {
                 // These have no fields.
             }
             case Query(var where, var key, var bodies) -> out.where(where).key(key).choice(Writer.BODIES, bodies);
-            case Prepare(var where, var key, var ballot, var bodies) ->
+            case Prepare(var where, var key, var ballot, var bodies, _, _) ->
                 out.where(where).key(key).ballot(ballot).choice(Writer.BODIES, bodies);
-            case Request.AcceptIf(var where, var key, var basis, var stored) ->
+            case Request.AcceptIf(var where, var key, var basis, var stored, _) ->
                 out.where(where).key(key).ballot(basis).stored(stored);
             case Accept(var where, var key, var stored) -> out.where(where).key(key).stored(stored);
             case CompareSlots(var digests) -> out.list(digests, RequestCodec::writeDigest);

@@ -163,14 +163,14 @@ public sealed interface Response extends Message {
      *     space
      * @param wasAbsent whether the replica knows that no record of the key was chosen in the previous epoch
      *     (protocol.md R12)
+     * @param holdsRows whether the request has required rows, and the replica holds them (protocol.md R30)
      */
-    record Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full, boolean wasAbsent)
-            implements
-                Response {
+    record Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full, boolean wasAbsent,
+            boolean holdsRows) implements Response {
 
         /** A promise that says nothing about the previous epoch. */
         public Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full) {
-            this(header, body, full, false);
+            this(header, body, full, false, false);
         }
     }
 

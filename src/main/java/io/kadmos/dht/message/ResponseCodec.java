@@ -65,7 +65,7 @@ final class ResponseCodec {
             case Disagrees(_, var reason) -> out.text(reason);
             case Current(var header, var body) ->
                 out.optional(header, Writer::header).optional(body, Writer::body);
-            case Promised(var header, var body, var full, _) ->
+            case Promised(var header, var body, var full, _, _) ->
                 out.optional(header, Writer::header).optional(body, Writer::body).flag(full);
             case DifferingSlots(var slots) -> out.list(slots, Writer::slot);
             case Rows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);

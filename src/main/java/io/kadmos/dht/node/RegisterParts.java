@@ -2,6 +2,7 @@ package io.kadmos.dht.node;
 
 import java.time.Duration;
 
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
@@ -98,8 +99,9 @@ final class RegisterParts {
         transactions = new Transactions(client, locks, new TransactionQueue(context.loop()), features);
         abandoned = new AbandonedTransactions(replica, client, locks);
         client.handleLocksWith(locks);
-        client.acceptEarlyAt(peer -> membership.peer(peer) // both came with version 0.5.0
-                .filter(known -> known.profile().supported().contains(Feature.TRANSACTIONS)).isPresent());
+        // Each part of the protocol came in the same version as the feature.
+        client.acceptEarlyAt(peer -> supports(membership, peer, Feature.TRANSACTIONS),
+                peer -> supports(membership, peer, Feature.SLOT_PREFIXES));
         rows.onCorruption(corruptionRepair::found);
         members.use(storage);
         client.throttleExpiringWritesWhile(sweeper::isBehind);
@@ -188,5 +190,9 @@ final class RegisterParts {
 
     PrefixUpkeep prefixes() {
         return prefixes;
+    }
+
+    private static boolean supports(Membership membership, Id peer, Feature feature) {
+        return membership.peer(peer).filter(known -> known.profile().supported().contains(feature)).isPresent();
     }
 }

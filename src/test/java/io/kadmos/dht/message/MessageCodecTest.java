@@ -20,7 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
+import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ClosedTimestamp;
@@ -99,6 +101,20 @@ class MessageCodecTest {
         assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("Hello-restored")))
                 .startsWith(hex(golden("Hello")));
         assertThat(decode(golden("Hello-restored"))).isEqualTo(new Decoded.Valid(envelope));
+    }
+
+    /** An older version skips the request for a body, but rejects a required row. */
+    @Test
+    void writesTheFieldsOfARoundAfterWhatAnOlderVersionReads() throws IOException {
+        Request.Prepare plain = Examples.all().stream().filter(Request.Prepare.class::isInstance)
+                .map(Request.Prepare.class::cast).findFirst().orElseThrow();
+        Envelope envelope = new Envelope(0x1020304050607080L, 1_500, 0x0190_0000_0000_0002L,
+                new Request.Prepare(plain.where(), plain.key(), plain.ballot(), plain.bodies(), true,
+                        List.of(new RowBallot(Key.of("r"), new Ballot(1, 2, 3)))));
+        byte[] fields = HexFormat.of().parseHex("4d0000" + "810017" + "000172" + "00000001" + "0000000000000002"
+                + "0000000000000003");
+        assertThat(codec.encode(envelope)).startsWith(golden("Prepare")).endsWith(fields)
+                .hasSize(golden("Prepare").length + fields.length);
     }
 
     /** An older version skips the start number and the conflicting endpoint, and decodes a plain {@code Hello}. */

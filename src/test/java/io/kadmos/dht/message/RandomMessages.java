@@ -89,7 +89,7 @@ public final class RandomMessages {
                 new Request.OfferBootstrapRecord(disk(), bootstrapRecord()),
                 new Request.AskBootstrapRecord(),
                 new Request.Query(where(), key(), bodies()),
-                new Request.Prepare(where(), key(), ballot(), bodies()),
+                new Request.Prepare(where(), key(), ballot(), bodies(), random.nextBoolean(), requiredRows()),
                 new Request.Accept(where(), key(), stored()),
                 new Request.CompareSlots(list(500, () -> new SlotDigest(where(), random.nextLong()))),
                 new Request.ListRows(where(), maybe(this::key)),
@@ -103,7 +103,7 @@ public final class RandomMessages {
                 new Request.CompareDisk(disk(), disk(), random.nextLong(Long.MAX_VALUE)),
                 new Request.AskRoutingTable(),
                 new Request.SurveySlots(slot()),
-                new Request.AcceptIf(where(), key(), ballot(), stored()),
+                new Request.AcceptIf(where(), key(), ballot(), stored(), requiredRows()),
                 new Request.EndRound(where(), key(), ballot()),
                 new Request.VerifyRow(where(), key()),
                 new Request.ReportStorage(storage()),
@@ -154,7 +154,7 @@ public final class RandomMessages {
                         text(500)),
                 new Response.Current(maybe(this::header), maybe(this::body)),
                 new Response.Promised(maybe(this::header), maybe(this::body), random.nextBoolean(),
-                        random.nextBoolean()),
+                        random.nextBoolean(), random.nextBoolean()),
                 new Response.Accepted(),
                 new Response.DifferingSlots(list(500, this::slot)),
                 new Response.Rows(list(Response.Rows.MAX_ROWS, () -> new RowDigest(key(), ballot())),
@@ -252,6 +252,10 @@ public final class RandomMessages {
 
     private SlotEpoch where() {
         return new SlotEpoch(slot(), random.nextInt());
+    }
+
+    private List<RowBallot> requiredRows() {
+        return list(RowBallot.MAX_PER_REQUEST, () -> new RowBallot(key(), ballot()));
     }
 
     private Bodies bodies() {

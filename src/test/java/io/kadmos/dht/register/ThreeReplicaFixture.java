@@ -3,9 +3,11 @@ package io.kadmos.dht.register;
 import static java.time.Duration.ofMillis;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -49,6 +51,10 @@ public final class ThreeReplicaFixture extends FakeLoop {
     public final ReplicaFixture second;
     public final ReplicaFixture third;
     public final List<ReplicaFixture> members;
+    /** Decides which requests never arrive. */
+    public BiPredicate<ReplicaFixture, Request> isLost = (_, _) -> false;
+    /** The callbacks of the lost requests, whose calls stay open unless a test ends them. */
+    public final List<Consumer<CallResult>> lostCalls = new ArrayList<>();
     private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
 
     /** A cluster of two slots. */
@@ -131,6 +137,10 @@ public final class ThreeReplicaFixture extends FakeLoop {
 
     private void carry(Id to, Request request, Consumer<CallResult> done) {
         ReplicaFixture asked = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElseThrow();
+        if (isLost.test(asked, request)) {
+            lostCalls.add(done);
+            return;
+        }
         schedule(ONE_WAY, () -> asked.handle(request, LoneReplica.OTHER_CONTACT, reply -> schedule(ONE_WAY,
                 () -> done.accept(new CallResult.Responded(reply, ONE_WAY.multipliedBy(2))))));
     }

@@ -58,6 +58,8 @@ public final class Traces {
             places.put(newest.getFirst().op(), record.header().history().chainCount());
         }
         for (int age = 0; age < newest.size(); age++) {
+            // A write of a shared round may reach the disks only in the history of a later one.
+            places.putIfAbsent(newest.get(age).op(), record.header().history().countBefore(newest.get(age)) + 1);
             positions.merge(newest.get(age).version(), new Position(record.accepted(), age),
                     BinaryOperator.maxBy(Position.ORDER));
         }

@@ -3,7 +3,11 @@ package io.kadmos.simulation.clients;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +17,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
@@ -31,7 +36,8 @@ import io.kadmos.simulation.runtime.World;
 /**
  * Clients that increment one counter key through arbitrary nodes. They often send several increments at once, which the
  * node may batch. Each returned number must be unique and must increase over time, and the same holds for the fencing
- * token (protocol.md R20). At the end, each increment must have been counted once.
+ * token (protocol.md R20). At the end, each increment must have been counted once. Half of these runs send
+ * most increments with an Idempotency-Key, and repeat them through other nodes (protocol.md R19, R29, R30).
  */
 public final class CounterClients {
 
@@ -39,6 +45,10 @@ public final class CounterClients {
     private static final long LONGEST_THOUGHT_NANOS = 400_000_000L;
     private static final int CLIENTS = 3;
     private static final int MOST_AT_ONCE = 4;
+    /** More than one round can apply. */
+    private static final int MOST_KEYED_AT_ONCE = 12;
+    private static final long SOON_NANOS = 10_000_000L;
+    private static final long LATE_NANOS = 2_000_000_000L;
 
     private final World world;
     private final Cluster cluster;
@@ -46,7 +56,11 @@ public final class CounterClients {
     private final RandomGenerator random;
     private final List<Counted> counted = new ArrayList<>();
     private final boolean isActive;
-    private int unknown;
+    private final boolean isKeyed;
+    private final int mostAtOnce;
+    private final Map<OpId, Version> acknowledged = new HashMap<>();
+    /** The increments with an attempt that was acknowledged, or whose outcome is unknown. */
+    private final Set<OpId> possible = new HashSet<>();
     private final Mutation.Function one = new One();
     private boolean stopped;
 
@@ -59,6 +73,9 @@ public final class CounterClients {
         this.key = Key.of("counter-" + options.seed());
         this.random = new SplittableRandom(options.seed() ^ 0x636f756e74L);
         this.isActive = random.nextInt(4) == 0;
+        this.isKeyed = random.nextBoolean();
+        int keyedAtOnce = random.nextBoolean() ? 1 : MOST_KEYED_AT_ONCE;
+        this.mostAtOnce = isKeyed ? keyedAtOnce : MOST_AT_ONCE;
     }
 
     public void start() {
@@ -102,7 +119,7 @@ public final class CounterClients {
             return;
         }
         Machine through = serving.get(random.nextInt(serving.size()));
-        int left = random.nextInt(MOST_AT_ONCE);
+        int left = random.nextInt(mostAtOnce);
         for (int i = 0; i < left; i++) {
             add(through, () -> {});
         }
@@ -110,16 +127,31 @@ public final class CounterClients {
     }
 
     private void add(Machine through, Runnable next) {
+        OpId op = new OpId(isKeyed && random.nextInt(10) > 0 ? 1 : 0, random.nextLong());
+        add(through, op, next);
+        if (op.isKeyed() && random.nextBoolean()) {
+            world.scheduler().after(random.nextLong(random.nextBoolean() ? SOON_NANOS : LATE_NANOS), () -> repeat(op));
+        }
+    }
+
+    private void repeat(OpId op) {
+        List<Machine> serving = cluster.machines().stream().filter(Machine::isServing).toList();
+        if (!stopped && !serving.isEmpty()) {
+            add(serving.get(random.nextInt(serving.size())), op, () -> {});
+        }
+    }
+
+    private void add(Machine through, OpId op, Runnable next) {
         long calledAt = world.scheduler().nowNanos();
         boolean[] ended = new boolean[1];
-        through.connect(() -> end(ended, this::lost, next));
-        Mutation addition = new Mutation(OpId.once(random.nextLong()), Conditions.NONE, new Effect.Update(one, null));
+        through.connect(() -> end(ended, () -> possible.add(op), next));
+        Mutation addition = new Mutation(op, Conditions.NONE, new Effect.Update(one, null));
         through.node().ifPresent(node -> {
             var _ = node.write(key, addition, Call.within(TIMEOUT)).whenComplete((outcome, thrown) -> {
                 if (thrown != null) {
                     world.bug("counting", thrown);
                 }
-                end(ended, () -> ended(calledAt, outcome), next);
+                end(ended, () -> ended(op, calledAt, outcome), next);
             });
         });
     }
@@ -133,18 +165,24 @@ public final class CounterClients {
         }
     }
 
-    private void lost() {
-        unknown++;
-    }
-
-    private void ended(long calledAt, @Nullable WriteOutcome outcome) {
-        if (outcome instanceof Written(Applied applied, _, _) && applied.value() != null) {
+    private void ended(OpId op, long calledAt, @Nullable WriteOutcome outcome) {
+        if (!(outcome instanceof NotApplied)) {
+            possible.add(op);
+        }
+        if (!(outcome instanceof Written(Applied applied, _, _))) {
+            return;
+        }
+        if (!acknowledged.computeIfAbsent(op, _ -> applied.version()).equals(applied.version())) {
+            world.findings().add(key, "an addition is applied twice: " + op);
+        }
+        if (applied.isReplay()) {
+            return;
+        }
+        if (applied.value() == null) {
+            world.findings().add(key, "an addition is not told its sum: " + outcome);
+        } else {
             counted.add(new Counted(calledAt, world.scheduler().nowNanos(), number(applied.value()),
                     applied.fence().orElseThrow()));
-        } else if (outcome instanceof Written) {
-            world.findings().add(key, "an addition is not told its sum: " + outcome);
-        } else if (!(outcome instanceof NotApplied)) {
-            unknown++;
         }
     }
 
@@ -165,9 +203,9 @@ public final class CounterClients {
     private void judge(ReadOutcome outcome) {
         if (outcome instanceof Read(var value)) {
             long last = value.map(found -> number(found.body())).orElse(0L);
-            if (last < counted.size() || last > counted.size() + unknown) {
-                world.findings().add(key, "counts to " + last + " after " + counted.size() + " additions and " + unknown
-                        + " of unknown outcome");
+            if (last < acknowledged.size() || last > possible.size()) {
+                world.findings().add(key, "counts to " + last + " after " + acknowledged.size() + " additions and "
+                        + (possible.size() - acknowledged.size()) + " of unknown outcome");
             }
         }
         for (int i = 0; i < counted.size(); i++) {

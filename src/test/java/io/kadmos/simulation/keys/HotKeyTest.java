@@ -54,6 +54,17 @@ class HotKeyTest {
         assertThat(others).allMatch(PreconditionFailed.class::isInstance);
     }
 
+    /** With a distance, a gateway's own member often promises before the preceding round's ACCEPT arrives. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void noKeyedUpdateFailsBetweenZones(long seed) {
+        distance = Duration.ofMillis(10);
+        run(seed, (scenario, gateway) -> write(scenario, gateway, scenario.keyed(
+                new Effect.Update(_ -> new Mutation.Next.Value(Scenario.body("value")), null), Conditions.NONE)));
+        judge(100, Duration.ofSeconds(1));
+        assertThat(others).isEmpty();
+    }
+
     /** A round with a large value takes longer than the members reserve a turn for it. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
@@ -74,11 +85,13 @@ class HotKeyTest {
         void act(Scenario scenario, int gateway);
     }
 
+    private Duration distance = Duration.ZERO;
     private Client client = (_, _) -> {};
 
     private void run(long seed, Client does) {
         client = does;
         Scenario scenario = new Scenario(SimulationOptions.calm(seed, GATEWAYS));
+        scenario.network().distance(distance);
         scenario.pass(Duration.ofSeconds(3));
         for (int gateway = 0; gateway < GATEWAYS; gateway++) {
             written.add(new ArrayList<>());
@@ -101,8 +114,11 @@ class HotKeyTest {
     }
 
     private void write(Scenario scenario, int gateway, Conditions conditions) {
+        write(scenario, gateway, scenario.mutation(new Effect.Put(Scenario.body("value"), null), conditions));
+    }
+
+    private void write(Scenario scenario, int gateway, Mutation put) {
         long began = scenario.world().scheduler().nowNanos();
-        Mutation put = scenario.mutation(new Effect.Put(Scenario.body("value"), null), conditions);
         var _ = node(scenario, gateway).write(KEY, put, Call.within(Scenario.TIMEOUT)).thenAccept(outcome -> {
             if (outcome instanceof Written) {
                 long now = scenario.world().scheduler().nowNanos();

@@ -27,7 +27,7 @@ enum Mutant {
             "register.coordinator.write.KeyQueues#hasWaited"),
     /** An idempotent write leaves the write history without an idempotency record. */
     IDEMPOTENCY_RECORD_SKIPPED(Shape.ORDINARY, "register.coordinator.write.IdempotencyRecordSkippedMutant",
-            "register.coordinator.write.Write#needsIdempotencyRecord"),
+            "register.coordinator.write.Write#unrecordedEviction"),
     /** A write that was never chosen gets an idempotency record. */
     IDEMPOTENCY_RECORD_TOO_EARLY(Shape.IDEMPOTENCY_RECORD_OF_A_STRAGGLER,
             "register.coordinator.write.IdempotencyRecordTooEarlyMutant",
@@ -36,6 +36,48 @@ enum Mutant {
     IDEMPOTENCY_RECORD_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS,
             "register.coordinator.write.IdempotencyRecordSoughtOnceMutant",
             "register.coordinator.write.KnownIdempotencyRecords#isSoughtIn"),
+    /** A round stores idempotency records although its promises differ. */
+    STORED_UNCHOSEN(Shape.UNCHOSEN_KEYED_WRITE, "register.coordinator.write.StoredUnchosenMutant",
+            "register.coordinator.write.RecordExchange#chosenEntries"),
+    /** A write gets its idempotency record as soon as it is proposed. */
+    STORED_AHEAD_OF_CHOICE(Shape.UNCHOSEN_KEYED_WRITE, "register.coordinator.write.StoredAheadOfChoiceMutant",
+            "register.coordinator.write.SharedRound#extend"),
+    /** The lookup of the first write of a round counts for all its writes. */
+    ONLY_FIRST_LOOKED_UP(Shape.QUEUED_RETRY, "register.coordinator.write.OnlyFirstLookedUpMutant",
+            "register.coordinator.write.Write#decideAfter", "register.coordinator.write.Write#recordedResult"),
+    /** A round looks up a retry whose entry it is about to evict, and then applies it. */
+    EVICTED_RETRY_APPLIED(Shape.RETRY_BEHIND_ITS_EVICTION, "register.coordinator.write.EvictedRetryAppliedMutant",
+            "register.coordinator.write.Write#lookupFor"),
+    /** All updates of a round derive their version from its ballot. */
+    VERSION_SHARED(Shape.SHARED_ADDITIONS, "register.coordinator.write.VersionSharedMutant",
+            "register.coordinator.write.Write#decideAfter"),
+    /** The far member does not check that the write has no idempotency record. */
+    OWN_ROW_SKIPPED(Shape.RECORD_MISSED_NEARBY, "register.replica.OwnRowSkippedMutant",
+            "register.replica.Acceptor#matches"),
+    /** The far member does not check the idempotency record of the evicted write. */
+    EVICTED_ROW_SKIPPED(Shape.RECORD_ONLY_NEARBY, "register.replica.EvictedRowSkippedMutant",
+            "register.replica.Acceptor#matches"),
+    /** The far member checks only whether a row exists. */
+    ROW_BALLOT_IGNORED(Shape.EMPTY_FAR_ROW, "register.replica.RowBallotIgnoredMutant",
+            "register.replica.Acceptor#matches"),
+    /** The far member skips the field that names the required rows. */
+    REQUIRED_ROWS_IGNORED(Shape.RECORD_MISSED_NEARBY, "register.replica.RequiredRowsIgnoredMutant",
+            "register.replica.ReplicaServer#acceptIf"),
+    /** A promise confirms an early ACCEPT although its member has other idempotency records. */
+    CONFIRMED_WITHOUT_ROWS(Shape.RECORD_MISSED_NEARBY, "register.coordinator.write.ConfirmedWithoutRowsMutant",
+            "register.coordinator.write.EarlyAccept#judge"),
+    /** The near member's lookup still counts after the early ACCEPT was withdrawn. */
+    NEAR_LOOKUP_KEPT(Shape.NEAR_MEMBER_BEHIND, "register.coordinator.write.NearLookupKeptMutant",
+            "register.coordinator.write.NearRecords#forget"),
+    /** An early ACCEPT relies on an idempotency record of an older epoch. */
+    RECORD_EPOCH_IGNORED(Shape.RECORD_OF_AN_OLDER_EPOCH, "register.coordinator.write.RecordEpochIgnoredMutant",
+            "register.coordinator.write.NearRecords#isRecordOf"),
+    /** An early ACCEPT takes an empty row for an idempotency record. */
+    RECORD_CONTENT_IGNORED(Shape.EMPTY_ROWS, "register.coordinator.write.RecordContentIgnoredMutant",
+            "register.coordinator.write.NearRecords#isRecordOf"),
+    /** A missing idempotency record proves that a request of any age was not applied. */
+    REQUEST_AGE_IGNORED(Shape.RESUMED_AFTER_COLLECTION, "register.coordinator.write.RequestAgeIgnoredMutant",
+            "register.coordinator.write.RequestAge#isWithinLimit"),
     /** A gateway reports a failed condition without an identity round. */
     FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.write.FailedFromPrepareAloneMutant",
             "register.coordinator.write.Write#decide"),
@@ -305,7 +347,7 @@ enum Mutant {
             "record.Summary#unlocked"),
     /** A transaction evicts an idempotent write from the history without an idempotency record. */
     RESOLVE_SKIPS_RECEIPT(Shape.RETRY_BEHIND_TRANSACTIONS, "register.coordinator.write.ResolveSkipsReceiptMutant",
-            "register.coordinator.write.LockRound#needsIdempotencyRecord"),
+            "register.coordinator.write.LockRound#unrecordedEviction"),
     /** A replica stores a lock in a directory that older versions can open. */
     LOCK_BEFORE_FORMAT(Shape.LOCK_BEFORE_THE_GATE, "storage.LockBeforeFormatMutant",
             "storage.NodeMetadata#requirePermanent"),

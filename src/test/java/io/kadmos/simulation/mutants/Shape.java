@@ -7,6 +7,7 @@ import java.util.function.LongFunction;
 
 import io.kadmos.dht.register.coordinator.write.EarlyCases;
 import io.kadmos.dht.register.coordinator.write.IdempotencyRecordCases;
+import io.kadmos.dht.register.coordinator.write.KeyedWriteCases;
 import io.kadmos.dht.register.coordinator.write.SentCases;
 import io.kadmos.dht.register.replica.EarlyOverAnAbsence;
 import io.kadmos.dht.register.transaction.InterleavedCollects;
@@ -214,6 +215,28 @@ public enum Shape {
             rare("a write that was never chosen has a receipt", IdempotencyRecordCases::idempotencyRecordOfAStraggler)),
     /** A write is applied and forgotten between two rounds of its retry. */
     APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", IdempotencyRecordCases::appliedBetweenTwoRounds)),
+    /** One member accepts an idempotent write that is never chosen. */
+    UNCHOSEN_KEYED_WRITE(miscounts(KeyedWriteCases::unchosenWrite)),
+    /** The retry of an evicted write is queued behind a new write. */
+    QUEUED_RETRY(miscounts(KeyedWriteCases::queuedRetry)),
+    /** A retry is queued behind the write that evicts its first attempt. */
+    RETRY_BEHIND_ITS_EVICTION(miscounts(KeyedWriteCases::retryBehindItsEviction)),
+    /** The near member lacks the idempotency record of a retried write. */
+    RECORD_MISSED_NEARBY(miscounts(KeyedWriteCases::recordMissedByTheNearMember)),
+    /** The near member has missed a retried write and its eviction. */
+    NEAR_MEMBER_BEHIND(miscounts(KeyedWriteCases::nearMemberBehind)),
+    /** Only the near member has the idempotency record of an evicted write. */
+    RECORD_ONLY_NEARBY(miscounts(KeyedWriteCases::recordAtTheNearMemberOnly)),
+    /** The far member has an empty row instead of an idempotency record. */
+    EMPTY_FAR_ROW(miscounts(KeyedWriteCases::emptyRowAtTheFarMember)),
+    /** All members have an empty row instead of an idempotency record. */
+    EMPTY_ROWS(miscounts(KeyedWriteCases::emptyRowEverywhere)),
+    /** Two members have an unchosen idempotency record of an older epoch. */
+    RECORD_OF_AN_OLDER_EPOCH(miscounts(KeyedWriteCases::recordOfAnOlderEpoch)),
+    /** A gateway resumes a write whose idempotency record has been collected. */
+    RESUMED_AFTER_COLLECTION(miscounts(KeyedWriteCases::resumedAfterTheCollection)),
+    /** Idempotent additions share a round. */
+    SHARED_ADDITIONS(rare("two sums have one version", KeyedWriteCases::sharedAdditions)),
     /** The only member that accepted a write is not among those that respond in its next round. */
     ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
     /** A write that has sent an ACCEPT meets a lock, and is queued again. */
@@ -322,6 +345,10 @@ public enum Shape {
     private static LongFunction<Ending> rare(String wrong, LongFunction<Optional<Boolean>> isWrong) {
         return seed -> isWrong.apply(seed).map(is -> is ? Ending.contradiction(wrong) : Ending.HELD)
                 .orElseGet(() -> Ending.didNotHappen("it comes to the question whether " + wrong));
+    }
+
+    private static LongFunction<Ending> miscounts(LongFunction<Optional<Boolean>> isWrong) {
+        return rare("an acknowledged addition is not counted exactly once", isWrong);
     }
 
     private static Ending stragglerHandedOver(long seed) {

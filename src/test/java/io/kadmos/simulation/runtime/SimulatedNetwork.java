@@ -1,5 +1,6 @@
 package io.kadmos.simulation.runtime;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class SimulatedNetwork {
     private final List<Partition> partitions = new ArrayList<>();
     private final Map<Endpoint, Link> links = new HashMap<>();
     private Supplier<Link> newLink = Link::wide;
+    private Duration distance = Duration.ZERO;
     private NetworkConditions conditions = NetworkConditions.CALM;
     private int pathBytes = MAX_DATAGRAM_BYTES;
     private long carried;
@@ -110,6 +112,11 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** Adds a constant delay to every datagram. Unlike the latency of the conditions, it reorders nothing. */
+    public void distance(Duration oneWay) {
+        distance = oneWay;
+    }
+
     private boolean isCut(int from, int to) {
         return from != to && partitions.stream().anyMatch(partition -> partition.cuts(from, to));
     }
@@ -121,7 +128,8 @@ public final class SimulatedNetwork {
         from.busyUntilNanos = Math.max(from.busyUntilNanos, scheduler.nowNanos()) + NANOS_PER_DATAGRAM;
         long queued = links.computeIfAbsent(to, _ -> newLink.get()).pass(datagram.length, scheduler.nowNanos());
         if (queued != Link.FULL) {
-            long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + conditions.delayNanos(random);
+            long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + conditions.delayNanos(random)
+                    + distance.toNanos();
             scheduler.after(delay, () -> arrive(from.endpoint, to, datagram));
         }
     }

@@ -61,6 +61,7 @@ import io.kadmos.dht.register.coordinator.write.Operation;
 import io.kadmos.dht.register.coordinator.write.Operation.Result;
 import io.kadmos.dht.register.coordinator.write.ProposalRun;
 import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
+import io.kadmos.dht.register.coordinator.write.RequestAge;
 import io.kadmos.dht.register.coordinator.write.SettlingRound;
 import io.kadmos.dht.register.coordinator.write.Write;
 import io.kadmos.dht.rpc.CallResult;
@@ -90,7 +91,8 @@ public final class RegisterClient {
     private BooleanSupplier isExpiryBehind = () -> false;
     private final BooleanSupplier isRestored;
     private @Nullable LockHandler locks;
-    private EarlyWrites earlyWrites = new EarlyWrites(_ -> false);
+    private EarlyWrites earlyWrites = new EarlyWrites(_ -> false, _ -> false);
+    private final Duration forgetAfter;
     /** The latest batch of updates for each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
 
@@ -107,6 +109,7 @@ public final class RegisterClient {
                 new RoundCount(slots.events()), slots.random().nextLong(),
                 new AsyncSemaphore(settings.largestValuesUnderWay()),
                 time, slots.events());
+        this.forgetAfter = slots.settings().forgetAfter();
         this.queues = new KeyQueues();
         this.bulk = new BulkWrites(gateway);
         this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
@@ -117,9 +120,9 @@ public final class RegisterClient {
         isExpiryBehind = isBehind;
     }
 
-    /** Lets writes send early ACCEPTs to the nodes whose version understands them (protocol.md R27). */
-    public void acceptEarlyAt(Predicate<Id> understandsAcceptIf) {
-        earlyWrites = new EarlyWrites(understandsAcceptIf);
+    /** Lets writes send early ACCEPTs to the nodes whose version understands them (protocol.md R27, R30). */
+    public void acceptEarlyAt(Predicate<Id> understandsAcceptIf, Predicate<Id> comparesRows) {
+        earlyWrites = new EarlyWrites(understandsAcceptIf, comparesRows);
     }
 
     /** Sets what handles the locks of transactions, which itself needs this gateway. */
@@ -210,6 +213,7 @@ public final class RegisterClient {
         } else {
             Write write = new Write(mutation, gateway.version(), end);
             write.require(guard);
+            write.trackAge(new RequestAge(gateway.loop(), forgetAfter));
             propose(key, mutation.op(), write, deadline, done);
         }
     }
@@ -339,7 +343,7 @@ public final class RegisterClient {
                 queues.leave(key, ending);
             }
         });
-        queues.enter(key, deadline, new KeyQueues.Turn(operation, () -> run.start(earlyWrites), done));
+        queues.enter(key, deadline, new KeyQueues.Turn(operation, () -> run.start(earlyWrites, queues), done));
     }
 
     /**

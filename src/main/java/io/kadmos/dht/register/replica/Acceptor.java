@@ -2,6 +2,7 @@ package io.kadmos.dht.register.replica;
 
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
+import io.kadmos.dht.message.RowBallot;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.storage.Row;
@@ -60,6 +61,11 @@ final class Acceptor {
         }
         Ballot accepted = row.record().map(StoredRecord::accepted).orElseGet(() -> Ballot.absentIn(ballot.epoch()));
         return accepted.equals(ballot) || (row.allowsEarlyAccept(ballot) && !basis.isBelow(accepted));
+    }
+
+    /** Whether this replica and the near member agree about a required row (protocol.md R30). */
+    static boolean matches(RowBallot expected, Ballot held) {
+        return expected.accepted().equals(held);
     }
 
     private static boolean takes(Row row, Ballot ballot) {

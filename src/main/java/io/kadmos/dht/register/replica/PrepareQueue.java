@@ -25,6 +25,8 @@ final class PrepareQueue {
 
     /** The limit however slow the network is, because a gateway has two seconds for an operation. */
     private static final Duration LONGEST = Duration.ofMillis(100);
+    /** A round that evicts idempotent writes has a middle phase, which includes a sync (protocol.md R29). */
+    private static final int MIDDLE_PHASE_FACTOR = 3;
 
     private final EventLoop loop;
     private final Function<Slot, Duration> waitLimit;
@@ -94,8 +96,14 @@ final class PrepareQueue {
     private Duration left(Row row) {
         return row.awaitedSince().map(since -> {
             Duration usual = waitLimit.apply(row.slot());
-            return (usual.compareTo(LONGEST) < 0 ? usual : LONGEST).minus(loop.uptime().minus(since));
+            return (usual.compareTo(LONGEST) < 0 ? usual : LONGEST)
+                    .multipliedBy(hasKeyedWrites(row) ? MIDDLE_PHASE_FACTOR : 1).minus(loop.uptime().minus(since));
         }).orElse(Duration.ZERO);
+    }
+
+    private static boolean hasKeyedWrites(Row row) {
+        return row.record().stream().flatMap(held -> held.header().history().newest().stream())
+                .anyMatch(entry -> entry.op().isKeyed());
     }
 
     private static boolean isPromisedToSame(Row row, Ballot ballot) {

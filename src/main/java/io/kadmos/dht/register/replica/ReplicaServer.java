@@ -1,6 +1,7 @@
 package io.kadmos.dht.register.replica;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -18,10 +19,12 @@ import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Request.VerifyRow;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
+import io.kadmos.dht.message.RowBallot;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.replica.Acceptor.Verdict;
 import io.kadmos.dht.rpc.HandlerRegistry;
@@ -117,20 +120,45 @@ public final class ReplicaServer {
                 }
                 case Verdict.Grant() when turns.isTaken(row, prepare.ballot()) ->
                     turns.await(row, prepare.ballot(), () -> prepare(prepare, reply));
-                case Verdict.Grant(), Verdict.Repeat() -> {
-                    row.promise(prepare.ballot());
-                    turns.begin(row);
-                    StoredRecord record = row.record().orElse(null);
-                    Body body = row.isValueSkipped() ? null : body(record, prepare.bodies());
-                    boolean isFull = isFullFor(row);
-                    if (isFull) {
-                        row.forbidEarlyAccept();
-                    }
-                    boolean wasAbsent = record == null && rows.completeSlots().contains(prepare.where());
-                    row.whenDurable(() -> reply.accept(new Response.Promised(header(record), body, isFull, wasAbsent)));
-                }
+                case Verdict.Grant(), Verdict.Repeat() -> promise(prepare, row, reply);
             }
         }));
+    }
+
+    private void promise(Prepare prepare, Row row, Consumer<Response> reply) {
+        row.promise(prepare.ballot());
+        StoredRecord record = row.record().orElse(null);
+        // A PREPARE that arrives after its ACCEPT must not make other rounds wait.
+        if (record == null || !record.accepted().equals(prepare.ballot())) {
+            turns.begin(row);
+        }
+        Body body = record != null && !row.isValueSkipped() && prepare.carries(record.body().value().length())
+                ? record.body()
+                : null;
+        boolean isFull = isFullFor(row);
+        if (isFull) {
+            row.forbidEarlyAccept();
+        }
+        boolean wasAbsent = record == null && rows.completeSlots().contains(prepare.where());
+        List<RowBallot> required = prepare.requiredRows();
+        row.whenDurable(() -> compareRows(prepare.where(), required, areHeld -> reply.accept(
+                new Response.Promised(header(record), body, isFull, wasAbsent, areHeld && !required.isEmpty()))));
+    }
+
+    /** Reports whether queries of other rows return the expected ballots (protocol.md R30). */
+    private void compareRows(SlotEpoch where, List<RowBallot> expected, Consumer<Boolean> done) {
+        if (expected.isEmpty()) {
+            done.accept(true);
+            return;
+        }
+        query(new Query(where, expected.getFirst().key(), Bodies.IF_SMALL), response -> {
+            if (response instanceof Response.Current(var header, _) && Acceptor.matches(expected.getFirst(),
+                    header == null ? Ballot.absentIn(where.epoch()) : header.accepted())) {
+                compareRows(where, expected.subList(1, expected.size()), done);
+            } else {
+                done.accept(false);
+            }
+        });
     }
 
     /**
@@ -147,8 +175,9 @@ public final class ReplicaServer {
     }
 
     void acceptIf(AcceptIf early, Consumer<Response> reply) {
-        accept(new Accept(early.where(), early.key(), early.record()),
-                row -> Acceptor.admitsEarly(row, early.basis(), early.record().accepted()), reply);
+        Accept accept = new Accept(early.where(), early.key(), early.record());
+        compareRows(early.where(), early.requiredRows(), areHeld -> accept(accept,
+                row -> areHeld && Acceptor.admitsEarly(row, early.basis(), early.record().accepted()), reply));
     }
 
     private void accept(Accept accept, Predicate<Row> isAdmitted, Consumer<Response> reply) {

@@ -89,6 +89,11 @@ public final class PreferredMembers {
         return ranked;
     }
 
+    /** Whether another member has reported a full disk. */
+    public boolean hasFullMember(Configuration configuration) {
+        return configuration.members().stream().anyMatch(member -> space.isFull(member.node()));
+    }
+
     private int compare(Member one, Member other) {
         int order = Integer.compare(rank(one.node()), rank(other.node()));
         return order != 0 ? order : rpc.expectedRoundTrip(one.node()).compareTo(rpc.expectedRoundTrip(other.node()));
@@ -98,6 +103,11 @@ public final class PreferredMembers {
     public boolean canEndRound(List<Member> members) {
         return members.stream().allMatch(member -> member.node().equals(self)
                 || understandsEndRound.test(member.node()));
+    }
+
+    /** Whether a member is this node, whose requests do not cross the network. */
+    public boolean isSelf(Member member) {
+        return member.node().equals(self);
     }
 
     /** Whether a round trip to the first member is short compared with one to the second, which responds in time. */

@@ -112,7 +112,7 @@ public final class RoundLog implements RoundTrace {
     private static Optional<Version> version(Response response) {
         @Nullable RecordHeader header = switch (response) {
             case Response.Current(var held, _) -> held;
-            case Response.Promised(var held, _, _, _) -> held;
+            case Response.Promised(var held, _, _, _, _) -> held;
             default -> null; // no other response carries a record header
         };
         return Optional.ofNullable(header).map(RecordHeader::version);

@@ -1,5 +1,9 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import java.util.List;
+
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.RowBallot;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -9,11 +13,9 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * (protocol.md R27). Pure.
  *
  * @param basis what the near member holds, from which the record is derived
+ * @param requiredRows the near member's idempotency records, which the second member must hold too (protocol.md R30)
  */
-record EarlyAccept(Member far, ReplicaValue basis, Decision.Propose proposal) {
-
-    /** The limit on the record, so that it fits into the datagram of its PREPARE. */
-    static final int MAX_BYTES = 900;
+record EarlyAccept(Member far, ReplicaValue basis, Decision.Propose proposal, List<RowBallot> requiredRows) {
 
     /** What the second promise of the round means for the record. */
     enum Verdict {
@@ -21,7 +23,7 @@ record EarlyAccept(Member far, ReplicaValue basis, Decision.Propose proposal) {
         CONFIRMED,
         /** The far member has not accepted the record and never will, so the round may propose another one. */
         WITHDRAWN,
-        /** The record is outdated, but the far member may accept it. Only a new ballot can carry another one. */
+        /** The record may be wrong, but the far member may accept it. Only a new ballot can carry another one. */
         UNDECIDED
     }
 
@@ -34,15 +36,15 @@ record EarlyAccept(Member far, ReplicaValue basis, Decision.Propose proposal) {
     }
 
     /** Judges the second promise. A member that reports a full disk declines every early ACCEPT at this ballot. */
-    Verdict judge(Member member, ReplicaValue held, boolean isFull) {
-        Ballot accepted = held.accepted(ballot().epoch());
+    Verdict judge(Member member, Response.Promised promise) {
+        Ballot accepted = new ReplicaValue(promise.header(), null).accepted(ballot().epoch());
         if (accepted.equals(ballot())) {
             return Verdict.CONFIRMED;
         }
         boolean isNewer = basisBallot().isBelow(accepted);
-        if (member.equals(far)) {
-            return isNewer || isFull ? Verdict.WITHDRAWN : Verdict.CONFIRMED;
+        if (member.equals(far) && (isNewer || promise.full())) {
+            return Verdict.WITHDRAWN;
         }
-        return isNewer ? Verdict.UNDECIDED : Verdict.CONFIRMED;
+        return !isNewer && (requiredRows.isEmpty() || promise.holdsRows()) ? Verdict.CONFIRMED : Verdict.UNDECIDED;
     }
 }

@@ -23,19 +23,29 @@ public final class EarlyWrites {
     private static final Duration MIN_PATIENCE = Duration.ofMillis(1);
 
     private final Predicate<Id> understandsAcceptIf;
+    private final Predicate<Id> comparesRows;
     /** The uptime at which each key was last contended, oldest first. */
     private final SequencedMap<Key, Duration> contended = new LinkedHashMap<>();
 
-    public EarlyWrites(Predicate<Id> understandsAcceptIf) {
+    /** Each predicate says whether the version of a node has a part of the protocol: R27 and R30. */
+    public EarlyWrites(Predicate<Id> understandsAcceptIf, Predicate<Id> comparesRows) {
         this.understandsAcceptIf = understandsAcceptIf;
+        this.comparesRows = comparesRows;
     }
 
     /** Whether the first two members of a round can serve as its near and its far member. */
-    boolean isWorthTrying(GatewayContext gateway, Key key, List<Member> members, int quorum) {
-        if (quorum != 2 || !gateway.members().isNearAndFar(members.get(0), members.get(1))
-                || !understandsAcceptIf.test(members.get(1).node())) {
-            return false;
-        }
+    boolean isPossible(GatewayContext gateway, List<Member> members, int quorum) {
+        return quorum == 2 && gateway.members().isNearAndFar(members.get(0), members.get(1))
+                && understandsAcceptIf.test(members.get(1).node());
+    }
+
+    /** Whether a member understands a request with required rows (protocol.md R30). */
+    boolean comparesRows(Member member) {
+        return comparesRows.test(member.node());
+    }
+
+    /** Whether no round of another gateway has been in the way recently. */
+    boolean isUncontended(GatewayContext gateway, Key key) {
         Duration at = contended.get(key);
         return at == null || gateway.loop().uptime().minus(at).compareTo(CONTENDED_FOR) > 0;
     }

@@ -1,35 +1,26 @@
 package io.kadmos.dht.register.coordinator.write;
 
-import java.util.Optional;
-
 import io.kadmos.dht.record.AppliedOp;
-import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.WriteHistory;
-import io.kadmos.dht.register.Conditions;
-import io.kadmos.dht.register.Mutation;
-import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
+import io.kadmos.dht.register.coordinator.write.Operation.Result;
 
 /**
- * Stores an idempotency record: a tombstone whose history contains one write of another key (protocol.md R19). Event
- * loop only.
+ * Stores an idempotency record: a tombstone whose history contains one chosen write of another key. The content does not
+ * depend on what the register holds, so its rounds send no PREPARE (protocol.md R19).
  */
-final class IdempotencyRecordWrite extends Write {
-
-    private final AppliedOp recorded;
-
-    IdempotencyRecordWrite(AppliedOp recorded) {
-        super(new Mutation(recorded.op(), Conditions.NONE, new Effect.Delete()), recorded.version(), Optional.empty());
-        this.recorded = recorded;
-    }
-
-    /** An older record of the same operation ID does not count: that ID has been used for a new write since. */
-    @Override
-    Optional<AppliedOp> own(WriteHistory history, OpId op) {
-        return history.find(op).filter(recorded::equals);
-    }
+record IdempotencyRecordWrite(AppliedOp recorded) implements Operation {
 
     @Override
-    AppliedOp entry(boolean created) {
-        return recorded;
+    public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
+        RecordHeader header = new RecordHeader(ballot, recorded.version(), true, RecordHeader.NEVER,
+                WriteHistory.beginningIn(ballot.epoch()).push(recorded));
+        return new Decision.Propose(new StoredRecord(header, Body.NONE),
+                new Result.Kept(new ReplicaValue(header, Body.NONE)));
     }
 }

@@ -1,12 +1,15 @@
 package io.kadmos.dht.register.coordinator.write;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.coordinator.read.ReadRun;
 import io.kadmos.dht.register.coordinator.round.Deadline;
@@ -32,6 +35,9 @@ final class IdempotencyRecords {
     private final GatewayContext gateway;
     private final Key key;
     private final Deadline deadline;
+    /** In an upgraded cluster, finding the key of a record takes thousands of hashes. */
+    private final Map<OpId, Key> keys = new HashMap<>();
+    private boolean isAnyMissing;
 
     /** The idempotency records of one key. */
     IdempotencyRecords(GatewayContext gateway, Key key, Deadline deadline) {
@@ -55,36 +61,54 @@ final class IdempotencyRecords {
         return !applied.version().isDated() || !now.isPast(applied.version().time(), YOUTH);
     }
 
+    /** Whether the history has dropped a write that may still be retried. */
+    static boolean hasDroppedRecentWrite(WriteHistory history, TrustedTime now) {
+        AppliedOp oldest = history.nextToEvict();
+        return oldest != null && history.forgotten() > 0 && isRecent(oldest, now);
+    }
+
     /** Reads the idempotency record of a write from a quorum. */
     void find(OpId op, Consumer<Resolution> done) {
-        read(idempotencyRecord(op), done);
+        Key record = keyOf(op);
+        ReadRun.ofHeader(gateway, record, deadline, ending -> resolve(record, ending, done)).start();
     }
 
     /** Reads another register from a quorum, between the phases of a round. */
     void read(Key other, Consumer<Resolution> done) {
-        new ReadRun(gateway, other, deadline, () -> {}, ending -> {
-            switch (ending) {
-                case ReadRun.Ending.Agreed(var held) -> done.accept(new Resolution.Known(held));
-                case ReadRun.Ending.Failed(var reason) -> done.accept(new Resolution.Missing(reason));
-                case ReadRun.Ending.NeedsIdentityRound() -> run(other, new IdentityRound(), done);
-            }
-        }).start();
+        new ReadRun(gateway, other, deadline, () -> {}, ending -> resolve(other, ending, done)).start();
     }
 
-    /** Stores the idempotency record of a write, unless it exists. */
+    private void resolve(Key other, ReadRun.Ending ending, Consumer<Resolution> done) {
+        switch (ending) {
+            case ReadRun.Ending.Agreed(var held) -> done.accept(new Resolution.Known(held));
+            case ReadRun.Ending.Failed(var reason) -> done.accept(new Resolution.Missing(reason));
+            case ReadRun.Ending.NeedsIdentityRound() -> run(other, new IdentityRound(), done);
+        }
+    }
+
+    /** Stores the idempotency record of a write, which must be chosen. */
     void write(AppliedOp applied, Consumer<Resolution> done) {
-        run(idempotencyRecord(applied.op()), new IdempotencyRecordWrite(applied), done);
+        run(keyOf(applied.op()), new IdempotencyRecordWrite(applied), done);
     }
 
     /** The key of an idempotency record. It is in the same slot as the client's key, so both have the same members. */
-    private Key idempotencyRecord(OpId op) {
-        return gateway.idempotencyRecord(key, op);
+    Key keyOf(OpId op) {
+        return keys.computeIfAbsent(op, _ -> gateway.idempotencyRecord(key, op));
+    }
+
+    /** Notes that the near member lacks the record of the entry that is evicted next. */
+    void noteMissing() {
+        isAnyMissing = true;
+    }
+
+    boolean isAnyMissing() {
+        return isAnyMissing;
     }
 
     private void run(Key idempotencyRecord, Operation operation, Consumer<Resolution> done) {
         new ProposalRun(gateway, idempotencyRecord, operation, deadline, ending -> done.accept(switch (ending) {
             case Ending.Succeeded(Result.Kept(var held), _, _, _) -> new Resolution.Known(held);
-            case Ending.Succeeded _ -> new Resolution.Known(ReplicaValue.NOTHING);
+            case Ending.Succeeded _ -> throw new IllegalStateException("the round must keep a record");
             case Ending.NothingDone(var reason) -> new Resolution.Missing(reason);
             case Ending.Uncertain() -> new Resolution.Missing(NotApplied.Reason.NO_QUORUM);
         })).start();

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -19,12 +20,14 @@ import io.kadmos.dht.runtime.EventLoop;
 /**
  * Runs at most one proposal per key at a time, so that the gateway does not preempt itself. Other proposals for the key
  * wait in a FIFO queue of limited length. A proposal leaves the queue early at its deadline, or when another proposal
- * has shown that its condition does not hold (protocol.md R10). Event loop only.
+ * has shown that its condition does not hold, or has decided it (protocol.md R10, R29). Event loop only.
  */
 public final class KeyQueues {
 
     /** Maximum queue length: about as many proposals as one key completes within a request deadline. */
     static final int MAX_WAITING = 256;
+    /** The most queued writes that one round decides. Each may need a lookup. */
+    private static final int MAX_SHARING = 31;
 
     private final Map<Key, Queue<Waiting>> queues = new HashMap<>();
 
@@ -47,11 +50,13 @@ public final class KeyQueues {
         private final Turn turn;
         /** The uptime at which it arrived. */
         private final Duration since;
+        private final Deadline deadline;
         private EventLoop.Timer waitLimit = () -> {};
 
-        private Waiting(Turn turn, Duration since) {
+        private Waiting(Turn turn, Deadline deadline) {
             this.turn = turn;
-            this.since = since;
+            this.since = deadline.loop().uptime();
+            this.deadline = deadline;
         }
     }
 
@@ -70,12 +75,33 @@ public final class KeyQueues {
             turn.fail(Reason.OVERLOADED);
             return;
         }
-        Waiting waiting = new Waiting(turn, deadline.loop().uptime());
+        Waiting waiting = new Waiting(turn, deadline);
         waiting.waitLimit = deadline.whenPassed(() -> {
             line.remove(waiting);
             turn.fail(Reason.NO_QUORUM);
         });
         line.add(waiting);
+    }
+
+    /** The queued writes that may share a round of the running proposal, oldest first. */
+    List<Write> shareableWrites(Key key) {
+        Queue<Waiting> line = queues.get(key);
+        if (line == null || line.isEmpty()) {
+            return List.of();
+        }
+        return line.stream().filter(waiting -> !waiting.deadline.hasPassed()).map(waiting -> waiting.turn.operation)
+                .filter(Write.class::isInstance).map(Write.class::cast).filter(Write::isShareable).limit(MAX_SHARING)
+                .toList();
+    }
+
+    /** Ends a write that the running proposal has decided, unless the write has left the queue at its deadline. */
+    void endQueued(Key key, Write write, Ending ending) {
+        Queue<Waiting> line = Objects.requireNonNull(queues.get(key));
+        line.stream().filter(waiting -> waiting.turn.operation.equals(write)).findFirst().ifPresent(waiting -> {
+            line.remove(waiting);
+            waiting.waitLimit.cancel();
+            waiting.turn.done.accept(ending);
+        });
     }
 
     /** Signals that the running proposal of a key has ended. The next queued proposal runs immediately. */

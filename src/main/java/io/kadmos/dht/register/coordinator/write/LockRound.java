@@ -1,6 +1,7 @@
 package io.kadmos.dht.register.coordinator.write;
 
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
@@ -75,8 +76,8 @@ public final class LockRound implements Operation {
                     ? Decision.reaccept(current, ballot, new Result.Locked(current, promises.full()))
                     : new Decision.Resolution(new Result.Blocked(lock));
         }
-        AppliedOp leaving = current.history(ballot.epoch()).nextToEvict();
-        if (leaving != null && needsIdempotencyRecord(leaving, now)) {
+        AppliedOp leaving = unrecordedEviction(current.history(ballot.epoch()), now);
+        if (leaving != null) {
             return promises.areChosen(ballot.epoch()) || leaving.op().equals(idempotencyRecords.chosen())
                     ? new Decision.WriteIdempotencyRecord(leaving)
                     : Decision.reaccept(current, ballot, new Result.Chosen(leaving.op()));
@@ -89,9 +90,12 @@ public final class LockRound implements Operation {
                 new Result.Locked(new ReplicaValue(locked.header(), locked.body()), promises.full()));
     }
 
-    private boolean needsIdempotencyRecord(AppliedOp leaving, TrustedTime now) {
-        return intent != Intent.READ && leaving.op().isKeyed() && !leaving.op().equals(idempotencyRecords.written())
-                && IdempotencyRecords.isRecent(leaving, now);
+    @Override
+    public @Nullable AppliedOp unrecordedEviction(WriteHistory history, TrustedTime now) {
+        AppliedOp leaving = history.nextToEvict();
+        return leaving != null && intent != Intent.READ && idempotencyRecords.lacksRecordOf(leaving, now)
+                ? leaving
+                : null;
     }
 
     private StoredRecord locked(ReplicaValue current, Ballot ballot) {

@@ -2,12 +2,15 @@ package io.kadmos.dht.register.coordinator.write;
 
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Refused.Reason;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -17,7 +20,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * promises of a quorum (protocol.md R7). Event loop only.
  */
 public sealed interface Operation permits IdentityRound, SettlingRound, DiscardCorruptRows, Write, LockRound,
-        UnlockRound {
+        UnlockRound, IdempotencyRecordWrite {
 
     /** Decides what a round proposes at its ballot. */
     Decision decide(Promises promises, Ballot ballot, TrustedTime now);
@@ -35,6 +38,21 @@ public sealed interface Operation permits IdentityRound, SettlingRound, DiscardC
     /** Whether a member whose disk is above its high watermark should be among the first that are asked. */
     default boolean needsFreeSpace() {
         return false;
+    }
+
+    /** Whether the operation usually needs the body of the newest record. */
+    default boolean needsBody() {
+        return true;
+    }
+
+    /** The write whose idempotency record must be absent before the operation extends this history; null if none. */
+    default @Nullable OpId lookupFor(WriteHistory history, TrustedTime now) {
+        return null;
+    }
+
+    /** The entry that needs an idempotency record before the operation extends this history; null if none. */
+    default @Nullable AppliedOp unrecordedEviction(WriteHistory history, TrustedTime now) {
+        return null;
     }
 
     /** Whether a round may try to save a round trip with an early ACCEPT (protocol.md R27). */

@@ -1,8 +1,11 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 
 /**
@@ -20,6 +23,11 @@ record Promises(List<ReplicaValue> held, boolean full, boolean wasAbsent) {
 
     Promises {
         held = List.copyOf(held);
+    }
+
+    /** Stands for a record that a round is about to propose. A member lacks it, so it never counts as chosen. */
+    static Promises ofUnchosen(StoredRecord record) {
+        return new Promises(List.of(new ReplicaValue(record.header(), record.body()), ReplicaValue.NOTHING), false);
     }
 
     /** What was accepted at the greatest ballot (protocol.md R7). */
@@ -43,6 +51,19 @@ record Promises(List<ReplicaValue> held, boolean full, boolean wasAbsent) {
             }
         }
         return true;
+    }
+
+    /**
+     * The promises of another quorum, in which a member that holds the newest record takes the place of one that does
+     * not. The newest record stays the same, but may now be known to be chosen.
+     */
+    Promises including(ReplicaValue late, int epoch) {
+        if (late.header() == null || !late.accepted(epoch).equals(newest(epoch).accepted(epoch))) {
+            return this;
+        }
+        return new Promises(Stream.concat(held.stream(), Stream.of(late))
+                .sorted(Comparator.comparing((ReplicaValue each) -> each.accepted(epoch)).reversed())
+                .limit(held.size()).toList(), full, wasAbsent);
     }
 
     /** Whether no member of the quorum has a row for the key. */

@@ -6,7 +6,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.RowBallot;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
@@ -14,7 +16,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -23,7 +24,7 @@ import io.kadmos.dht.register.coordinator.write.Operation.Result;
 /**
  * The proposer side of CASPaxos (Rystsov 2018): one round of an operation at one ballot. A quorum promises, the
  * operation is applied to the newest record among the promises, and a quorum accepts (protocol.md R7, C1). Pure: it
- * takes the members' responses and returns the next step. It ignores PREPARE responses once a quorum has promised.
+ * takes the members' responses and returns the next step.
  * {@link ProposalRun} passes it no responses after the round has ended. Event loop only.
  */
 final class Proposal {
@@ -117,16 +118,27 @@ final class Proposal {
             return new Step.Wait();
         }
         return switch (response) {
-            case Response.Promised(var header, var body, var isFull, var isProof) -> {
-                full |= isFull;
-                wasAbsent |= isProof;
+            case Response.Promised promise -> {
+                full |= promise.full();
+                wasAbsent |= promise.wasAbsent();
+                ReplicaValue held = new ReplicaValue(promise.header(), promise.body());
                 yield early == null
-                        ? promised(member, List.of(new ReplicaValue(header, body)), now)
-                        : promisedAfter(early, member, new ReplicaValue(header, body), isFull, now);
+                        ? promised(member, List.of(held), now)
+                        : promisedAfter(early, member, held, early.judge(member, promise), now);
             }
             case Response.Corrupt() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
             default -> refusal(member, response);
         };
+    }
+
+    /**
+     * Processes a response to PREPARE that arrives in the middle phase. A gateway's own member promises first, and then
+     * rejects the ACCEPT of the preceding round. Only the other members show that its record is chosen (protocol.md R29).
+     */
+    void onLateResponse(Member member, Response response) {
+        if (promises != null && proposed == null && response instanceof Response.Promised late && votes.grant(member)) {
+            promises = promises.including(new ReplicaValue(late.header(), late.body()), ballot.epoch());
+        }
     }
 
     /** A discarded row is ignored: counted as absent, it would outrank intact records of earlier epochs. */
@@ -142,25 +154,36 @@ final class Proposal {
         return propose(promises, now);
     }
 
-    /** Builds a record on the only response so far, if that is a promise and the record is small (protocol.md R27). */
-    Step proposeEarly(Member far, int keyBytes, TrustedTime now) {
+    /** Builds a record on the only response so far, if that is a promise and the value is not large (protocol.md R27). */
+    Step proposeEarly(Member far, List<RowBallot> requiredRows, TrustedTime now) {
         if (promised.size() != 1 || full) {
             return new Step.Wait();
         }
         Decision.Propose proposal = operation.decideEarly(new Promises(promised, false), ballot, now).orElse(null);
-        if (proposal == null || RecordCodec.size(proposal.record()) + 2 * keyBytes > EarlyAccept.MAX_BYTES) {
+        if (proposal == null || proposal.record().body().value().length() > Bodies.MEDIUM_BYTES) {
             operation.withdrawEarlyAccept();
             return new Step.Wait();
         }
-        early = new EarlyAccept(far, promised.getFirst(), proposal);
+        early = new EarlyAccept(far, promised.getFirst(), proposal, requiredRows);
         return new Step.AcceptEarly(early);
     }
 
     /** Processes the response to the early ACCEPT. Only an acceptance proves anything: it implies the promise. */
     Step onEarlyResponse(Response response, TrustedTime now) {
         return early != null && promises == null && response instanceof Response.Accepted
-                ? promisedAfter(early, early.far(), early.basis(), false, now)
+                ? promisedAfter(early, early.far(), early.basis(), EarlyAccept.Verdict.CONFIRMED, now)
                 : new Step.Wait();
+    }
+
+    /** Begins with the second phase, for an operation whose record does not depend on the promises. */
+    Step skipPrepare(TrustedTime now) {
+        promises = new Promises(List.of(ReplicaValue.NOTHING), false);
+        return propose(promises, now);
+    }
+
+    /** What the quorum has promised. The first phase must have ended. */
+    Promises promises() {
+        return Objects.requireNonNull(promises);
     }
 
     /** Whether the record of the second phase is that of the early ACCEPT. */
@@ -168,12 +191,13 @@ final class Proposal {
         return early != null;
     }
 
-    private Step promisedAfter(EarlyAccept sent, Member member, ReplicaValue held, boolean isFull, TrustedTime now) {
+    private Step promisedAfter(EarlyAccept sent, Member member, ReplicaValue held, EarlyAccept.Verdict verdict,
+            TrustedTime now) {
         if (!votes.grant(member)) {
             return new Step.Wait();
         }
         promises = new Promises(List.of(sent.basis(), held), full);
-        return switch (sent.judge(member, held, isFull)) {
+        return switch (verdict) {
             case CONFIRMED -> accept(sent.proposal());
             case WITHDRAWN -> {
                 withdraw();
@@ -236,7 +260,7 @@ final class Proposal {
 
     /** Continues after another register was read or written. If the promises have lapsed, ACCEPT is rejected. */
     Step proceed(TrustedTime now) {
-        return propose(Objects.requireNonNull(promises), now);
+        return propose(promises(), now);
     }
 
     private Step propose(Promises quorum, TrustedTime now) {

@@ -2,7 +2,6 @@ package io.kadmos.dht.register.coordinator.write;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +15,12 @@ import io.kadmos.dht.message.Request.Accept;
 import io.kadmos.dht.message.Request.AcceptIf;
 import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.Prepare;
-import io.kadmos.dht.quorum.Fanout;
 import io.kadmos.dht.quorum.Gather;
+import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
@@ -58,11 +58,13 @@ final class ProposalRound {
     private final Ballot ballot;
     private final Proposal proposal;
     private final List<Member> members;
-    private final Fanout prepare;
+    private final PreparePhase prepare;
+    private final SharedRound shared;
     private final ConfigurationPoller configurationPoller;
     private final Duration began;
     private boolean isOver;
-    private boolean hasProposed;
+    /** Null before the second phase. */
+    private @Nullable RecordHeader proposed;
     private @Nullable EarlyCall early;
     private @Nullable Timer waitLimit;
     private @Nullable Seen seen;
@@ -88,29 +90,25 @@ final class ProposalRound {
                 ? gateway.members().fullFirst(configuration)
                 : gateway.members().fastestFirst(configuration);
         this.configurationPoller = new ConfigurationPoller(gateway, where, this::moved);
-        this.prepare = new Fanout(members,
-                (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                this::onPrepareResponse, configurationPoller::check);
-        this.watch = gateway.rounds().begin(Phase.PREPARE);
+        this.prepare = new PreparePhase(run, request, members, configuration.quorum(), this::onPrepareResponse,
+                configurationPoller::check);
+        this.shared = new SharedRound(run);
+        this.watch = gateway.rounds().begin(skipsPrepare() ? Phase.ACCEPT : Phase.PREPARE);
     }
 
-    /** @param policy null if this round may not try an early ACCEPT */
-    void prepare(@Nullable EarlyWrites policy) {
+    void start() {
         if (operation instanceof Write write) {
             write.endEarlyIf(() -> gateway.members().canEndRound(prepare.asked()));
         }
-        if (policy != null && operation.wantsEarlyAccept()
-                && policy.isWorthTrying(gateway, key, members, configuration.quorum())) {
-            prepare.askFirst(gateway.loop(), EarlyWrites.patience(gateway, members.get(1)), this::askQuorum);
+        if (skipsPrepare()) {
+            execute(proposal.skipPrepare(gateway.trustedTime()));
         } else {
-            askQuorum();
+            prepare.start();
         }
     }
 
-    private void askQuorum() {
-        int quorum = configuration.quorum();
-        prepare.start(quorum, gateway.loop(),
-                gateway.members().hedgeDelay(members.subList(0, quorum), deadline));
+    private boolean skipsPrepare() {
+        return operation instanceof IdempotencyRecordWrite;
     }
 
     private void onPrepareResponse(Member member, CallResult result) {
@@ -119,20 +117,24 @@ final class ProposalRound {
                 ? decide(() -> proposal.onPrepareResponse(member, response, gateway.trustedTime()))
                 : onCallFailed(member, result));
         waitIfRefused(member, result);
-        if (!isOver && prepare.asked().size() < configuration.quorum()) {
-            askQuorum();
-            execute(decide(() -> proposal.proposeEarly(members.get(1), key.length(), gateway.trustedTime())));
-        }
+        prepare.continueAfter(result, this::proposeEarly);
+    }
+
+    private void proposeEarly(NearRecords records) {
+        records.assume(operation, ballot);
+        Step step = decide(() -> proposal.proposeEarly(members.get(1), records.rows(), gateway.trustedTime()));
+        records.forget(operation);
+        execute(step);
     }
 
     private void acceptEarly(EarlyAccept sent) {
         run.sentEarly();
-        early = new EarlyCall(gateway, sent.far(),
-                new AcceptIf(where, key, sent.basisBallot(), sent.proposal().record()), deadline, result -> {
-                    if (!isOver && result instanceof CallResult.Responded(var response, _)) {
-                        execute(proposal.onEarlyResponse(response, gateway.trustedTime()));
-                    }
-                });
+        AcceptIf request = new AcceptIf(where, key, sent.basisBallot(), sent.proposal().record(), sent.requiredRows());
+        early = new EarlyCall(gateway, sent.far(), request, deadline, result -> {
+            if (!isOver && result instanceof CallResult.Responded(var response, _)) {
+                execute(proposal.onEarlyResponse(response, gateway.trustedTime()));
+            }
+        });
     }
 
     /** A busy member justifies another round only if it may be needed, because more rounds add to its load. */
@@ -150,7 +152,7 @@ final class ProposalRound {
      * Runs a step that may apply a function to client data. If the function throws, the run ends before the
      * exception propagates, because all other writes of the key wait for this run.
      */
-    private Step decide(Supplier<Step> step) {
+    private <T> T decide(Supplier<T> step) {
         try {
             return step.get();
         } catch (RuntimeException bug) {
@@ -195,14 +197,16 @@ final class ProposalRound {
     }
 
     private void accept(StoredRecord record) {
-        hasProposed = true;
+        proposed = record.header();
         stopWaiting();
-        watch.ended(RoundEnd.SUCCEEDED);
-        watch = gateway.rounds().begin(Phase.ACCEPT);
+        if (!skipsPrepare()) {
+            watch.ended(RoundEnd.SUCCEEDED);
+            watch = gateway.rounds().begin(Phase.ACCEPT);
+        }
         if (proposal.discardsValue()) {
             DiscardedValues.report(where.slot(), key, Discard.ROUND, gateway.events());
         }
-        isLarge = !Bodies.IF_SMALL.carries(record.body().value().length());
+        isLarge = record.body().value().length() > Bodies.MEDIUM_BYTES;
         ReplicaValue wanted = new ReplicaValue(record.header(), null);
         TrustedTime now = gateway.trustedTime();
         seen = wanted.showsVersionAt(now) ? new Seen(wanted.version(now), gateway.loop().uptime()) : null;
@@ -231,20 +235,16 @@ final class ProposalRound {
     private void execute(Step step) {
         switch (step) {
             case Step.Wait() -> {}
-            case Step.Accept(var record) -> accept(record);
+            case Step.Accept(var record) -> accept(decide(() -> shared.extend(record, proposal)));
             case Step.AcceptEarly(var sent) -> acceptEarly(sent);
             case Step.Restart() -> restart();
-            case Step.FindIdempotencyRecord(var op) ->
-                idempotencyRecords().find(op,
-                        reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
-            case Step.WriteIdempotencyRecord(var applied) ->
-                idempotencyRecords().write(applied,
-                        reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
+            case Step.FindIdempotencyRecord _ -> exchangeRecords(List.of());
+            case Step.WriteIdempotencyRecord(var applied) -> exchangeRecords(List.of(applied));
             case Step.CheckGuard(var guard) -> checkGuard(guard);
-            case Step.Done(Result.Chosen(var op), _) -> {
+            case Step.Done(Result.Chosen(var op), var durable) -> {
                 end(RoundEnd.SUCCEEDED);
                 operation.learn(known -> known.withChosen(op));
-                run.attempt();
+                completeShared(durable, run::attempt);
             }
             case Step.Done(var result, var durable) -> succeed(result, durable);
             case Step.Preempted(var by) -> {
@@ -279,59 +279,67 @@ final class ProposalRound {
 
     private void succeed(Result result, int durable) {
         end(RoundEnd.SUCCEEDED);
-        if (early != null && hasProposed) {
+        if (early != null && proposed != null) {
             if (early.hasFailed()) {
                 run.contended();
             } else {
                 run.earlyAcceptIs(EarlyEnd.ACCEPTED);
             }
         }
-        if (!hasProposed && gateway.members().canEndRound(prepare.asked())) {
+        if (proposed == null && gateway.members().canEndRound(prepare.asked())) {
             // If this request is lost, the member ends the turn after its time limit.
             EndRound request = new EndRound(where, key, ballot);
             prepare.asked().forEach(member -> gateway.members().ask(member, request, deadline.call(), _ -> {}));
             seen = result instanceof Result.Failed(var version) ? new Seen(version, began) : null;
         }
-        run.end(new Ending.Succeeded(result, durable, configuration.members().size(), seen));
+        if (proposed != null) {
+            run.storeRecordAhead(proposed.history(), members, configuration.quorum());
+        }
+        completeShared(durable, () -> run.end(new Ending.Succeeded(result, durable, members.size(), seen)));
+    }
+
+    /** The run must continue even if a callback throws, because all other writes of the key wait for it. */
+    private void completeShared(int durable, Runnable next) {
+        try {
+            shared.complete(durable, members.size());
+        } finally {
+            next.run();
+        }
+    }
+
+    private void exchangeRecords(List<AppliedOp> knownChosen) {
+        stopWaiting();
+        prepare.onLateResponse(proposal::onLateResponse);
+        new RecordExchange(run, proposal.promises(), ballot).start(knownChosen,
+                failure -> failure.ifPresentOrElse(this::abort, this::proceed));
     }
 
     private void checkGuard(CommitGuard guard) {
-        idempotencyRecords().read(guard.key(), reply -> {
-            if (reply instanceof IdempotencyRecords.Resolution.Known(var held)) {
-                if (!guard.expected().equals(held.body())) {
-                    end(RoundEnd.FAILED);
-                    run.abort(NotApplied.Reason.UPLOAD_CLOSED);
-                    return;
+        stopWaiting();
+        run.records().read(guard.key(), reply -> {
+            switch (reply) {
+                case IdempotencyRecords.Resolution.Known(var held) when guard.expected().equals(held.body()) -> {
+                    ((Write) operation).guardHeld(ballot);
+                    proceed();
                 }
-                ((Write) operation).guardHeld(ballot);
+                case IdempotencyRecords.Resolution.Known _ -> abort(NotApplied.Reason.UPLOAD_CLOSED);
+                case IdempotencyRecords.Resolution.Missing(var reason) -> abort(reason);
             }
-            proceed(reply, (_, known) -> known);
         });
     }
 
-    /** Ends the first phase, and returns the access to other registers. */
-    private IdempotencyRecords idempotencyRecords() {
-        stopWaiting();
-        return new IdempotencyRecords(gateway, key, deadline);
+    /** Continues at the same ballot after other registers were read or written. */
+    private void proceed() {
+        if (deadline.hasPassed()) {
+            abort(NotApplied.Reason.NO_QUORUM);
+        } else {
+            execute(decide(() -> proposal.proceed(gateway.trustedTime())));
+        }
     }
 
-    /** Continues at the same ballot once the other register is read or written, and aborts if that failed. */
-    private void proceed(IdempotencyRecords.Resolution reply,
-            BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
-        switch (reply) {
-            case IdempotencyRecords.Resolution.Known(var held) when !deadline.hasPassed() -> {
-                operation.learn(known -> update.apply(held, known));
-                execute(decide(() -> proposal.proceed(gateway.trustedTime())));
-            }
-            case IdempotencyRecords.Resolution.Known _ -> {
-                end(RoundEnd.FAILED);
-                run.abort(NotApplied.Reason.NO_QUORUM);
-            }
-            case IdempotencyRecords.Resolution.Missing(var reason) -> {
-                end(RoundEnd.FAILED);
-                run.abort(reason);
-            }
-        }
+    private void abort(NotApplied.Reason reason) {
+        end(RoundEnd.FAILED);
+        run.abort(reason);
     }
 
     private void stopWaiting() {

@@ -1,6 +1,8 @@
 package io.kadmos.dht.register.coordinator.write;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +12,10 @@ import io.kadmos.dht.event.NodeEvent.EarlyEnd;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.coordinator.read.ReadRun;
 import io.kadmos.dht.register.coordinator.round.Backoff;
@@ -60,9 +64,11 @@ public final class ProposalRun {
     private final Backoff backoff;
     private final Permit permit;
     private Bodies bodies = Bodies.IF_SMALL;
-    /** Null unless the next round may try an early ACCEPT, which only the first one does. */
+    private final IdempotencyRecords records;
+    /** Null for a run outside the queue of its key, like the next field. */
     private @Nullable EarlyWrites earlyWrites;
-    private Runnable contended = () -> {};
+    private @Nullable KeyQueues queues;
+    private int rounds;
     /** How the early ACCEPT has gone so far; null if none was sent. */
     private @Nullable EarlyEnd earlyEnd;
 
@@ -72,6 +78,7 @@ public final class ProposalRun {
         this.operation = operation;
         this.deadline = deadline;
         this.done = done;
+        this.records = new IdempotencyRecords(gateway, key, deadline);
         this.permit = new Permit(gateway.permits());
         this.backoff = new Backoff(gateway.random());
     }
@@ -112,10 +119,10 @@ public final class ProposalRun {
         attempt();
     }
 
-    /** Like {@link #start}, with an early ACCEPT if the operation and the members allow one (protocol.md R27). */
-    public void start(EarlyWrites policy) {
+    /** Like {@link #start}, with an early ACCEPT or a shared round where possible (protocol.md R27, R29). */
+    public void start(EarlyWrites policy, KeyQueues waiting) {
         earlyWrites = policy;
-        contended = () -> policy.contended(key, gateway.loop().uptime());
+        queues = waiting;
         attempt();
     }
 
@@ -142,9 +149,8 @@ public final class ProposalRun {
         } else if (deadline.hasPassed()) {
             abort(NotApplied.Reason.NO_QUORUM);
         } else {
-            EarlyWrites policy = earlyWrites;
-            earlyWrites = null;
-            new ProposalRound(this, slot, configuration.get(), bodies).prepare(policy);
+            rounds++;
+            new ProposalRound(this, slot, configuration.get(), bodies).start();
         }
     }
 
@@ -163,7 +169,7 @@ public final class ProposalRun {
      * so they back off exponentially.
      */
     void preempted(Configuration configuration, boolean isLarge) {
-        contended.run();
+        contended();
         Runnable next = isLarge ? this::retryAfterLargeRound : this::retrySoon;
         if (!(operation instanceof Write write) || !write.isSent()) {
             next.run();
@@ -207,7 +213,53 @@ public final class ProposalRun {
     }
 
     void contended() {
-        contended.run();
+        if (earlyWrites != null) {
+            earlyWrites.contended(key, gateway.loop().uptime());
+        }
+    }
+
+    /** Whether the current round tries an early ACCEPT. Only the first does, unless other writes could share it. */
+    boolean triesEarlyAccept(List<Member> members, int quorum) {
+        return rounds == 1 && earlyWrites != null && operation.wantsEarlyAccept() && queuedWrites().isEmpty()
+                && earlyWrites.isPossible(gateway, members, quorum) && earlyWrites.isUncontended(gateway, key);
+    }
+
+    /** Whether a member understands a request with required rows (protocol.md R30). */
+    boolean comparesRows(Member member) {
+        return earlyWrites != null && earlyWrites.comparesRows(member);
+    }
+
+    /**
+     * Stores the idempotency record of this write in the background, so that an early ACCEPT can evict the write
+     * (protocol.md R30). A failure needs no report, because the evicting write then stores the record itself.
+     */
+    void storeRecordAhead(WriteHistory chosen, List<Member> members, int quorum) {
+        if (operation instanceof Write write) {
+            write.entryToRecord(chosen, gateway.trustedTime())
+                    .filter(_ -> earlyWrites != null && earlyWrites.isPossible(gateway, members, quorum)
+                            && comparesRows(members.get(1)) && queuedWrites().isEmpty())
+                    .ifPresent(entry -> records.write(entry, _ -> {}));
+        }
+    }
+
+    /** Beside a full disk, each write needs the promise of that member, or a round of its own (protocol.md S2). */
+    boolean isShareable() {
+        return operation instanceof Write write && write.isShareable()
+                && gateway.configurationOf(key).filter(gateway.members()::hasFullMember).isEmpty();
+    }
+
+    /** The queued writes that may share a round of this run (protocol.md R29). */
+    List<Write> queuedWrites() {
+        List<Write> queued = queues == null || !(operation instanceof Write) ? List.of() : queues.shareableWrites(key);
+        return queued.isEmpty() || isShareable() ? queued : List.of();
+    }
+
+    void endQueued(Write write, Ending ending) {
+        Objects.requireNonNull(queues).endQueued(key, write, ending);
+    }
+
+    IdempotencyRecords records() {
+        return records;
     }
 
     void sentEarly() {

@@ -20,6 +20,11 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 public record UnlockRound(Version transaction, @Nullable CommittedWrite write) implements Operation {
 
     @Override
+    public boolean needsBody() {
+        return write == null;
+    }
+
+    @Override
     public boolean wantsEarlyAccept() {
         return true;
     }

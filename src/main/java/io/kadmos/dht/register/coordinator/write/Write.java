@@ -1,9 +1,7 @@
 package io.kadmos.dht.register.coordinator.write;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
@@ -23,6 +22,7 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -43,7 +43,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * <li>The ID is in the history. The round has the record accepted again and reports success.
  * <li>The ID is absent, and the history reaches back to the first attempt. The mutation is proposed again.
  * <li>The history has dropped entries since the first attempt. The outcome is unknown, and the mutation is never
- * proposed again (protocol.md R12).
+ * proposed again, unless it is idempotent and has no idempotency record (protocol.md R12).
  * </ul>
  *
  * <p>
@@ -51,7 +51,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * the history, the write that displaces it therefore stores an idempotency record, and a retry looks for that record
  * (protocol.md R19). Event loop only.
  */
-public sealed class Write implements Operation permits IdempotencyRecordWrite {
+public final class Write implements Operation {
 
     private final Mutation mutation;
     private Version version;
@@ -70,14 +70,11 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     private long fenceStep = 1;
     /** The value to which the latest round applied the function; null if the key had none. */
     private @Nullable Body base;
-    /** Each round's result for a small update. Any of them may be chosen, and overwritten before that is known. */
-    private final Map<Version, Made> small = new HashMap<>();
-
-    /** The versions that the rounds of this write have proposed. */
-    private final List<Version> proposedVersions = new ArrayList<>(1);
-
-    /** The input of a function, which is null if there was no value, and its result. */
-    private record Made(@Nullable Body base, Body value) {}
+    /** Each round's input of a small update. Any round may be chosen, and overwritten before that is known. */
+    private final Map<Version, Optional<Body>> bases = new HashMap<>();
+    private final ProposedResults proposed = new ProposedResults();
+    /** Null if a missing idempotency record can never prove that the write was not applied. */
+    private @Nullable RequestAge age;
 
     /**
      * The chains on which the ACCEPTs of the mutation were built.
@@ -129,6 +126,25 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         needsTimedChain = true;
     }
 
+    /** Lets a lookup settle the outcome of earlier rounds while the request is young (protocol.md R12). */
+    public void trackAge(RequestAge ofRequest) {
+        age = ofRequest;
+    }
+
+    /** Whether the write may share a round with others of its kind (protocol.md R29). */
+    boolean isShareable() {
+        return mutation.op().isKeyed() && guard == null;
+    }
+
+    boolean isConditional() {
+        return !mutation.conditions().equals(Conditions.NONE);
+    }
+
+    @Override
+    public boolean needsBody() {
+        return mutation.effect() instanceof Effect.Update;
+    }
+
     /** Lets the next round refuse the mutation after its first phase, if the condition holds then (protocol.md R10). */
     void endEarlyIf(BooleanSupplier condition) {
         canEndEarly = condition;
@@ -163,6 +179,7 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     void learnChosen(ReplicaValue record) {
         if (record.header() != null && isLeftBehindBy(record.header())) {
             sent = null;
+            proposed.clear();
         }
     }
 
@@ -175,8 +192,8 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
             return Optional.empty();
         }
         boolean isUpdate = mutation.effect() instanceof Effect.Update;
-        return own(chosen.header().history(), mutation.op())
-                .filter(own -> !isUpdate || small.containsKey(own.version()))
+        return chosen.header().history().find(mutation.op())
+                .filter(own -> !isUpdate || proposed.of(own).value() != null)
                 .map(own -> new Result.Done(applied(own, chosen)));
     }
 
@@ -186,7 +203,7 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
      */
     private boolean isLeftBehindBy(RecordHeader chosen) {
         return sent != null && chosen.accepted().compareTo(sent.latest) > 0 && !isUntraceable(chosen.history())
-                && own(chosen.history(), mutation.op()).isEmpty();
+                && chosen.history().find(mutation.op()).isEmpty();
     }
 
     /**
@@ -205,19 +222,19 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     /** The value to which a small function was applied in the round of a version; null for no value. */
     @Nullable Body base(Version of) {
-        return of.equals(version) ? base : Objects.requireNonNull(small.get(of)).base;
+        return of.equals(version) ? base : Objects.requireNonNull(bases.get(of)).orElse(null);
     }
 
     @Override
     public boolean wantsEarlyAccept() {
         return !isSent() && guard == null && !(mutation.effect() instanceof Effect.Put(var body, _)
-                && body.value().length() > EarlyAccept.MAX_BYTES);
+                && body.value().length() > Bodies.MEDIUM_BYTES);
     }
 
     /** Only the mutation itself is proposed early. A refusal or a retry must see what a quorum holds. */
     @Override
     public Optional<Decision.Propose> decideEarly(Promises first, Ballot ballot, TrustedTime now) {
-        boolean isRetry = own(first.newest(ballot.epoch()).history(ballot.epoch()), mutation.op()).isPresent();
+        boolean isRetry = first.newest(ballot.epoch()).history(ballot.epoch()).find(mutation.op()).isPresent();
         return !isRetry && decide(first, ballot, now) instanceof Decision.Propose proposal && isSent()
                 ? Optional.of(proposal)
                 : Optional.empty();
@@ -226,11 +243,25 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
     @Override
     public void withdrawEarlyAccept() {
         sent = null;
+        proposed.clear();
     }
 
     /** Decides what a round proposes at its ballot, over the newest record among the promises. */
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
+        return decideWith(promises, ballot, ballot.hlc(), now);
+    }
+
+    /**
+     * Decides on the record that an earlier write of the same round has produced (protocol.md R29).
+     *
+     * @param hlc an unused timestamp, for the version of an update
+     */
+    Decision decideAfter(StoredRecord previous, long hlc, TrustedTime now) {
+        return decideWith(Promises.ofUnchosen(previous), previous.accepted(), hlc, now);
+    }
+
+    private Decision decideWith(Promises promises, Ballot ballot, long hlc, TrustedTime now) {
         ReplicaValue newest = promises.newest(ballot.epoch());
         ReplicaValue current = newest.at(now, ballot);
         if (promises.areChosen(ballot.epoch())) {
@@ -240,21 +271,21 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
             sent = new Sent(ballot.epoch(), 0, sent.latest);
         }
         WriteHistory history = current.history(ballot.epoch());
-        Optional<AppliedOp> own = own(history, mutation.op());
+        Optional<AppliedOp> own = history.find(mutation.op());
         if (own.isPresent()) {
             markSent(ballot, history.countBefore(own.get()));
+            age = isReplay(own.get()) ? null : age; // an earlier request may be too old to get a record
             return keep(current, promises, ballot, new Result.Done(applied(own.get(), current)));
         }
-        AppliedOp found = idempotencyRecords.found();
-        if (found != null) {
-            return new Decision.Resolution(new Result.Done(new Applied(found.version(), found.created(), null,
-                    OptionalLong.empty(), null, isReplay(found))));
+        Optional<Result> recorded = recordedResult();
+        if (recorded.isPresent()) {
+            return new Decision.Resolution(recorded.get());
         }
-        if (mutation.op().isKeyed() && hasDroppedRecentWrite(history, now) && !idempotencyRecords.isSoughtIn(ballot)) {
+        if (lookupFor(history, now) != null && !idempotencyRecords.isSoughtIn(ballot)) {
             return new Decision.FindIdempotencyRecord(mutation.op());
         }
-        if (isUntraceable(history)) {
-            uncertainty = Integer.compareUnsigned(history.createdEpoch(), Objects.requireNonNull(sent).epoch) > 0
+        if (isUntraceable(history) && !isRuledOutByLookup(history, ballot)) {
+            uncertainty = isOfLaterChain(history)
                     ? OutcomeUnknown.Cause.RECONFIGURED
                     : OutcomeUnknown.Cause.OVERTAKEN;
             return new Decision.Untraceable();
@@ -269,15 +300,15 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (promises.full() && needsFreeSpace()) {
             return new Decision.Full();
         }
-        AppliedOp leaving = history.nextToEvict();
-        if (leaving != null && needsIdempotencyRecord(leaving, now)) {
+        AppliedOp leaving = unrecordedEviction(history, now);
+        if (leaving != null) {
             return ensureIdempotencyRecord(leaving, current, promises, ballot);
         }
         if (guard != null && !isSameRound(guardedAt, ballot)) {
             return new Decision.CheckGuard(guard);
         }
         return mutation.effect() instanceof Effect.Update update
-                ? update(update, current, promises, ballot, now)
+                ? update(update, current, promises, ballot, hlc, now)
                 : propose(history, there.isEmpty(), ballot);
     }
 
@@ -285,19 +316,19 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
      * Applies the function to the newest value. The result may differ between rounds, so each round uses its own
      * version: a version never identifies two values (protocol.md R1, R20).
      */
-    private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot,
+    private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot, long hlc,
             TrustedTime now) {
         if (!current.hasBody()) {
             return new Decision.NeedsBody();
         }
         boolean isThere = current.header() != null && !current.header().tombstone();
         base = isThere ? current.body() : null;
-        version = new Version(ballot.hlc(), version.writer());
+        version = new Version(hlc, version.writer());
         return switch (update.function().apply(base)) {
             case Next.None(var reason) -> refuse(promises, ballot, now, new Result.Refused(reason));
             case Next.Value(var body, int updates, var expiry) -> {
                 if (update.function().isSmall()) {
-                    small.put(version, new Made(base, body));
+                    bases.put(version, Optional.ofNullable(base));
                 }
                 WriteHistory history = current.history(ballot.epoch());
                 long end = endOf(update, expiry, isThere ? current.header() : null);
@@ -320,25 +351,32 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
                 : expiresAtMillis + chosen.timeToLive().minus(Objects.requireNonNull(update.timeToLive())).toMillis();
     }
 
-    /** The entry of this write in a write history, if there is one. */
-    Optional<AppliedOp> own(WriteHistory history, OpId op) {
-        return history.find(op);
+    /** The result of this write, if a lookup has found its idempotency record. */
+    Optional<Result> recordedResult() {
+        return Optional.ofNullable(idempotencyRecords.found()).map(found -> new Result.Done(proposed.of(found)));
     }
 
-    /** The entry that a put or delete adds to the write history. */
-    AppliedOp entry(boolean created) {
-        return new AppliedOp(mutation.op(), version, created);
+    /**
+     * A write that is in the history is not looked up. A shared round may evict it while its record is being stored,
+     * and a negative lookup would then let that round apply it again (protocol.md R29).
+     */
+    @Override
+    public @Nullable OpId lookupFor(WriteHistory history, TrustedTime now) {
+        return mutation.op().isKeyed() && IdempotencyRecords.hasDroppedRecentWrite(history, now)
+                && history.find(mutation.op()).isEmpty() ? mutation.op() : null;
     }
 
-    /** Whether the history has dropped a write that may still be retried (protocol.md R19). */
-    private static boolean hasDroppedRecentWrite(WriteHistory history, TrustedTime now) {
-        AppliedOp oldest = history.nextToEvict();
-        return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isRecent(oldest, now);
+    /** The entry of this write in a chosen history, if later writes are likely to need its record (protocol.md R30). */
+    Optional<AppliedOp> entryToRecord(WriteHistory chosen, TrustedTime now) {
+        return mutation.op().isKeyed() && IdempotencyRecords.hasDroppedRecentWrite(chosen, now)
+                ? chosen.find(mutation.op()).filter(own -> !isReplay(own))
+                : Optional.empty();
     }
 
-    private boolean needsIdempotencyRecord(AppliedOp leaving, TrustedTime now) {
-        return leaving.op().isKeyed() && !leaving.op().equals(idempotencyRecords.written())
-                && IdempotencyRecords.isRecent(leaving, now);
+    @Override
+    public @Nullable AppliedOp unrecordedEviction(WriteHistory history, TrustedTime now) {
+        AppliedOp leaving = history.nextToEvict();
+        return leaving != null && idempotencyRecords.lacksRecordOf(leaving, now) ? leaving : null;
     }
 
     /**
@@ -354,7 +392,8 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     private Decision propose(WriteHistory history, boolean created, Ballot ballot) {
         Body body = mutation.effect() instanceof Effect.Put(var put, _) ? put : null;
-        return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, history));
+        return propose(new AppliedOp(mutation.op(), version, created), body,
+                new RecordHeader(ballot, version, body == null, expiresAtMillis, history));
     }
 
     /** Proposes the mutation as the newest entry in the write history of a record header. */
@@ -363,13 +402,13 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
                 ? behind.history().timedFrom(HybridClock.time(behind.accepted().hlc()))
                 : behind.history();
         markSent(behind.accepted(), chain.chainCount());
-        proposedVersions.add(version);
         WriteHistory next = chain.push(write);
         fenceStep = next.fenceStep();
         RecordHeader header = behind.with(next);
         Body made = mutation.effect() instanceof Effect.Update ? body : null;
         Applied applied = new Applied(version, write.created(), new ReplicaValue(header, body).expiry(),
                 OptionalLong.of(next.fence(next.chainCount())), made);
+        proposed.add(applied);
         return new Decision.Propose(new StoredRecord(header, body == null ? Body.NONE : body),
                 new Result.Done(applied));
     }
@@ -419,14 +458,14 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
         fenceStep = header.history().fenceStep();
         boolean isMade = mutation.effect() instanceof Effect.Update;
         Body there = stillThere && isMade ? current.body() : null;
-        Made made = small.get(own.version());
-        return new Applied(own.version(), own.created(), stillThere ? current.expiry() : null, OptionalLong.of(fence),
-                made == null ? there : made.value, isReplay(own));
+        Applied made = proposed.of(own);
+        return new Applied(own.version(), own.created(), stillThere ? current.expiry() : made.expiresAt(),
+                OptionalLong.of(fence), there == null ? made.value() : there, isReplay(own));
     }
 
     /** Whether an entry with the operation ID of this write stems from an earlier request of the client. */
     private boolean isReplay(AppliedOp own) {
-        return mutation.op().isKeyed() && !proposedVersions.contains(own.version());
+        return mutation.op().isKeyed() && !proposed.contains(own.version());
     }
 
     /**
@@ -439,7 +478,15 @@ public sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     /** Whether the mutation may have dropped out of the history (protocol.md R12). */
     private boolean isUntraceable(WriteHistory history) {
-        return sent != null && (history.forgotten() > sent.base
-                || Integer.compareUnsigned(history.createdEpoch(), sent.epoch) > 0);
+        return sent != null && (history.forgotten() > sent.base || isOfLaterChain(history));
+    }
+
+    private boolean isOfLaterChain(WriteHistory history) {
+        return sent != null && Integer.compareUnsigned(history.createdEpoch(), sent.epoch) > 0;
+    }
+
+    /** Had the chain evicted this write, this round would have found its idempotency record (protocol.md R12). */
+    private boolean isRuledOutByLookup(WriteHistory history, Ballot ballot) {
+        return idempotencyRecords.isSoughtIn(ballot) && !isOfLaterChain(history) && age != null && age.isWithinLimit();
     }
 }

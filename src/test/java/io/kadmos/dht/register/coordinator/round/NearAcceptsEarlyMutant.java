@@ -17,7 +17,7 @@ final class NearAcceptsEarlyMutant {
 
     static void ask(PreferredMembers members, Member member, Request request, Call call, Consumer<CallResult> done) {
         members.ask(member, request, call, done);
-        if (request instanceof AcceptIf(var where, var key, _, var record)) {
+        if (request instanceof AcceptIf(var where, var key, _, var record, _)) {
             members.ask(new Member((Id) Private.get(members, "self"), member.disk()),
                     new Request.Accept(where, key, record), call, _ -> {});
         }

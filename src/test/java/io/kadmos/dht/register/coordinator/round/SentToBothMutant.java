@@ -27,7 +27,7 @@ final class SentToBothMutant {
     static void ask(PreferredMembers members, Member member, Request request, Call call, Consumer<CallResult> done) {
         members.ask(member, request, call, done);
         Member third = LAST.get();
-        if (request instanceof AcceptIf(var where, var key, _, var record) && !third.equals(member)) {
+        if (request instanceof AcceptIf(var where, var key, _, var record, _) && !third.equals(member)) {
             members.ask(third, new Request.Prepare(where, key, record.accepted(), Bodies.IF_SMALL), call, _ -> {});
             members.ask(third, request, call, _ -> {});
         }

@@ -12,6 +12,7 @@ import static io.kadmos.dht.register.coordinator.write.Samples.promises;
 import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static io.kadmos.dht.register.coordinator.write.Samples.version;
 
+import java.util.List;
 import java.util.Optional;
 
 import io.kadmos.dht.message.Response;
@@ -36,7 +37,7 @@ public final class EarlyCases {
         EarlyCases round = new EarlyCases(seed);
         round.proposal.onPrepareResponse(A, new Response.Promised(null, null, false), TIME);
         return Optional.of(round)
-                .filter(_ -> round.proposal.proposeEarly(B, 1, TIME) instanceof Proposal.Step.AcceptEarly);
+                .filter(_ -> round.proposal.proposeEarly(B, List.of(), TIME) instanceof Proposal.Step.AcceptEarly);
     }
 
     /** The far member declines a duplicate of what it has accepted. Returns whether the write counts as not sent. */

@@ -2,13 +2,14 @@ package io.kadmos.dht.register.coordinator.write;
 
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.WriteHistory;
 
 /** Mutant: a gateway drops an idempotent write from the write history without writing an idempotency record. */
 final class IdempotencyRecordSkippedMutant {
 
     private IdempotencyRecordSkippedMutant() {}
 
-    static boolean needsIdempotencyRecord(Write operation, AppliedOp leaving, TrustedTime now) {
-        return false;
+    static AppliedOp unrecordedEviction(Write operation, WriteHistory history, TrustedTime now) {
+        return null;
     }
 }

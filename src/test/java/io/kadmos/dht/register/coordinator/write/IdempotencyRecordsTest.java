@@ -49,7 +49,7 @@ class IdempotencyRecordsTest {
         Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises(held(full), held(full)), BALLOT, TIME))
                 .isEqualTo(new Decision.WriteIdempotencyRecord(leaving));
-        next.learn(known -> known.withWritten(KEYED));
+        next.learn(known -> known.withWritten(List.of(leaving)));
         assertThat(propose(next, held(full)).record().header().history().find(KEYED)).isEmpty();
     }
 

@@ -2,6 +2,7 @@ package io.kadmos.dht.register.coordinator.write;
 
 import java.util.List;
 
+import io.kadmos.dht.message.RowBallot;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -13,7 +14,7 @@ final class OnePromiseIsChosenMutant {
 
     private OnePromiseIsChosenMutant() {}
 
-    static Proposal.Step proposeEarly(Proposal proposal, Member far, int keyBytes, TrustedTime now) {
+    static Proposal.Step proposeEarly(Proposal proposal, Member far, List<RowBallot> rows, TrustedTime now) {
         List<ReplicaValue> held = ((List<?>) Private.get(proposal, "promised")).stream().map(ReplicaValue.class::cast)
                 .toList();
         if (held.size() == 1 && held.getFirst().lock() == null
@@ -21,6 +22,6 @@ final class OnePromiseIsChosenMutant {
                 && write.isRefusedBy(held.getFirst().version(now))) {
             return new Proposal.Step.Done(new Result.Failed(held.getFirst().version(now)), 2);
         }
-        return proposal.proposeEarly(far, keyBytes, now);
+        return proposal.proposeEarly(far, rows, now);
     }
 }

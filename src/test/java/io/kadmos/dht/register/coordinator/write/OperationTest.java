@@ -363,7 +363,7 @@ class OperationTest {
     }
 
     @Test
-    void aRetryGetsItsFunctionsResultWhileThatIsCurrent() {
+    void aRetryGetsItsFunctionsResultEvenIfThatWasReplaced() {
         Instant end = NOW.plusSeconds(30);
         Write operation = new Write(appending("b"), VERSION, Optional.of(end));
         StoredRecord own = propose(operation, ReplicaValue.NOTHING).record();
@@ -371,7 +371,7 @@ class OperationTest {
         assertThat(there.value()).isEqualTo(body("b"));
         assertThat(there.expiresAt()).isEqualTo(end);
         Applied replaced = applied((Propose) operation.decide(promises(held(behind(own, 1))), ballot(200), TIME));
-        assertThat(replaced).isEqualTo(new Applied(there.version(), true, null, there.fence(), null));
+        assertThat(replaced).isEqualTo(there);
     }
 
     private static Applied applied(Propose propose) {

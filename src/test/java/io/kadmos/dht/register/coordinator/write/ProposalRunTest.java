@@ -42,6 +42,7 @@ import io.kadmos.dht.message.Response.Preempted;
 import io.kadmos.dht.message.Response.WrongEpoch;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.WriteHistory;
@@ -56,6 +57,7 @@ import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
 
 class ProposalRunTest {
 
+    private static final Body ABOVE_MEDIUM = Samples.body("x".repeat(Bodies.MEDIUM_BYTES + 1));
     private static final StoredRecord LARGE = record(2, "x".repeat(Bodies.SMALL_BYTES + 1));
     private static final ReplicaValue FORGETFUL = held(record(WriteHistory.REMEMBERED + 1, "busy"));
     private static final Mutation PUT = put("new", Conditions.NONE);
@@ -109,7 +111,7 @@ class ProposalRunTest {
 
     @Test
     void aLargeValueThatIsPreemptedLeavesTheCompetitorTime() {
-        write(new Mutation(OP, Conditions.NONE, new Effect.Put(LARGE.body(), null)));
+        write(new Mutation(OP, Conditions.NONE, new Effect.Put(ABOVE_MEDIUM, null)));
         preemptTheAccept();
         gateway.reply(NOTHING, A, B);
         gateway.pass(ofMillis(1));
@@ -129,14 +131,14 @@ class ProposalRunTest {
 
     @Test
     void aLargeUpdateThatACompetitorHasTakenOverStillReportsItsValue() {
-        write(update(_ -> new Next.Value(LARGE.body())));
+        write(update(_ -> new Next.Value(ABOVE_MEDIUM)));
         StoredRecord taken = preemptTheAccept().at(COMPETITOR);
         gateway.reply(current(headerOnly(taken)), A, B);
         gateway.pass(PAUSE);
         gateway.reply(promised(headerOnly(taken)), A, B);
         gateway.grant(promised(held(taken)));
         assertThat(reported).singleElement().isInstanceOfSatisfying(Ending.Succeeded.class,
-                end -> assertThat(((Operation.Result.Done) end.result()).applied().value()).isEqualTo(LARGE.body()));
+                end -> assertThat(((Operation.Result.Done) end.result()).applied().value()).isEqualTo(ABOVE_MEDIUM));
     }
 
     @Test
@@ -193,7 +195,7 @@ class ProposalRunTest {
         gateway.pass(CALL.timeout());
         assertThat(reported).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
         assertThat(gateway.rounds()).containsExactly("QUERY FAILED", "PREPARE FAILED");
-        assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Query.class);
+        assertThat(gateway.askedOf(C)).hasExactlyElementsOfTypes(Prepare.class, Query.class);
     }
 
     @Test
@@ -216,7 +218,7 @@ class ProposalRunTest {
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT SUCCEEDED");
         gateway.reply(promised(held(chosen)), A);
         gateway.reply(PROMISE, B);
-        assertThat(gateway.latest(A, Prepare.class).key().isInternal()).isTrue();
+        assertThat(gateway.latest(A, Accept.class).key().isInternal()).isTrue();
         assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Accept.class);
     }
 
