@@ -11,8 +11,8 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.coordinator.write.Operation.Result;
 
 /**
- * Stores an idempotency record: a tombstone whose history contains one chosen write of another key. The content does not
- * depend on what the register holds, so its rounds send no PREPARE (protocol.md R19).
+ * Stores an idempotency record: a tombstone whose history contains one chosen write of another key. The content does
+ * not depend on what the register holds, so its rounds send no PREPARE (protocol.md R19).
  */
 record IdempotencyRecordWrite(AppliedOp recorded) implements Operation {
 

@@ -15,8 +15,8 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
- * Decides which members get the PREPARE of a round, and when. Before an early ACCEPT, it asks the near member alone, and
- * reads that member's idempotency records (protocol.md R27, R30). Event loop only.
+ * Decides which members get the PREPARE of a round, and when. Before an early ACCEPT, it asks the near member alone,
+ * and reads that member's idempotency records (protocol.md R27, R30). Event loop only.
  */
 final class PreparePhase {
 

@@ -133,7 +133,8 @@ final class Proposal {
 
     /**
      * Processes a response to PREPARE that arrives in the middle phase. A gateway's own member promises first, and then
-     * rejects the ACCEPT of the preceding round. Only the other members show that its record is chosen (protocol.md R29).
+     * rejects the ACCEPT of the preceding round. Only the other members show that its record is chosen
+     * (protocol.md R29).
      */
     void onLateResponse(Member member, Response response) {
         if (promises != null && proposed == null && response instanceof Response.Promised late && votes.grant(member)) {
@@ -154,7 +155,9 @@ final class Proposal {
         return propose(promises, now);
     }
 
-    /** Builds a record on the only response so far, if that is a promise and the value is not large (protocol.md R27). */
+    /**
+     * Builds a record on the only response so far, if that is a promise and the value is not large (protocol.md R27).
+     */
     Step proposeEarly(Member far, List<RowBallot> requiredRows, TrustedTime now) {
         if (promised.size() != 1 || full) {
             return new Step.Wait();

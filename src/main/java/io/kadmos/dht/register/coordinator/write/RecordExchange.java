@@ -14,7 +14,6 @@ import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.NotApplied;
-import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.coordinator.write.IdempotencyRecords.Resolution;
 
 /**

@@ -18,8 +18,8 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotSettings;
 
 /**
- * Loses single requests of idempotent additions (protocol.md R19, R29, R30). Unless it says otherwise, each case returns
- * whether an addition was applied twice, or acknowledged without being applied. The seed is not used.
+ * Loses single requests of idempotent additions (protocol.md R19, R29, R30). Unless it says otherwise, each case
+ * returns whether an addition was applied twice, or acknowledged without being applied. The seed is not used.
  */
 public final class KeyedWriteCases {
 
