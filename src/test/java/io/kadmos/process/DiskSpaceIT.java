@@ -72,7 +72,7 @@ final class DiskSpaceIT {
     @ValueSource(strings = {"auto", "off"})
     void aSmallReplicaKeepsItsReserveAndOutlastsAnotherProgram(String valueFiles) throws Exception {
         ProcessCluster cluster = new ProcessCluster(directory, List.of("first", "second", "small"), DEADLINE,
-                VALUE_FILES + valueFiles).withFewSlots();
+                VALUE_FILES + valueFiles);
         ProcessNode first = cluster.addInitialMemberIn("first", "a");
         cluster.addInitialMemberIn("second", "a");
         ProcessNode small = cluster.addInitialMemberIn("small", "b");

@@ -30,7 +30,7 @@ final class ZoneLossIT {
     @CsvSource({"6, 3", "9, 1"})
     void aZoneMayFailAndReturn(int size, int zonesInTurn) throws Exception {
         List<String> names = IntStream.range(0, size).mapToObj(i -> "kadmos-" + i).toList();
-        try (ProcessCluster cluster = new ProcessCluster(directory, names).withFewSlots()) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, names)) {
             for (int i = 0; i < size; i++) {
                 cluster.addInitialMemberIn(names.get(i), "zone-" + i % ZONES).start();
             }
