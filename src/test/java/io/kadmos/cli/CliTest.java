@@ -229,7 +229,7 @@ final class CliTest {
             in.skipNBytes("header".length());
             Request.Body body = input.read();
             for (int attempt = 0; attempt < 2; attempt++) {
-                assertThat(body.open().get()).hasBinaryContent(value.getBytes(StandardCharsets.UTF_8));
+                assertThat(body.open().get().readAllBytes()).isEqualTo(value.getBytes(StandardCharsets.UTF_8));
             }
             Files.writeString(file, "shorter");
             assertThatThrownBy(() -> body.open().get().readAllBytes()).hasMessageContaining("became shorter");
