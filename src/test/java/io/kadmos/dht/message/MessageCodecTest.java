@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -170,6 +171,7 @@ class MessageCodecTest {
     }
 
     @Test
+    @Tag("long")
     void letsNoExceptionEscapeForMutatedAndRandomBytes() {
         int valid = 0;
         for (int round = 0; round < 400; round++) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -275,6 +276,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
+    @Tag("long")
     void aDiskThatWasRolledBackToBeforeItsClusterMakesNoMajority(int victim) {
         Scenario scenario = Scenario.beforeBootstrap(SimulationOptions.calm(1, 3));
         int holder = (victim + 1) % 3;

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,7 @@ class TargetsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
+    @Tag("long")
     void aJoinOrLeaveCopiesLittleMoreThanTheMinimum(int zones) {
         List<Double> medians = new ArrayList<>();
         for (int nodes : List.of(3, 4, 5, 6, 7, 8, 9, 10, 11, 12)) {
