@@ -20,7 +20,6 @@ import io.kadmos.config.node.NodeScale;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.wiring.BareNode;
 import io.kadmos.dht.node.Node;
-import io.kadmos.dht.runtime.Disk;
 
 /**
  * Starts the nodes of the demo: a node with a gateway in a Spring context of its own, and any other as a
@@ -53,7 +52,7 @@ final class NodeLauncher {
         prepared.put(number, bare);
         if (!layout.isOld()) {
             // Otherwise all nodes do this at once during the bootstrap, and the queue of syncs looks like a stall.
-            bare.raiseFormat(Disk.Format.TRANSACTIONS);
+            bare.prepareDiskForTransactions();
         }
     }
 

@@ -54,8 +54,8 @@ public final class BareNode implements AutoCloseable {
     }
 
     /** Raises the format of the data directory before the node needs that format. */
-    public void raiseFormat(Disk.Format format) {
-        loop.execute(() -> storage.disk().raiseFormat(format));
+    public void prepareDiskForTransactions() {
+        loop.execute(() -> storage.disk().raiseFormat(Disk.Format.TRANSACTIONS));
     }
 
     /** Starts the node and waits until it runs. After a failure, nothing remains open. */
