@@ -347,8 +347,9 @@ public final class SimulatedDisk {
         @Override
         public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
             rangesRead++;
-            var found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
-                    .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
+            // A stream of the entries would first count the whole range.
+            var found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).keySet()
+                    .stream().map(row -> new Entry(row.bytes(), asRead(row, Objects.requireNonNull(visible.get(row)))))
                     .iterator());
             boolean unreadable = hasReadErrors(new RowName(from), new RowName(to))
                     || (new RowName(from).isRecord() && health.failsRead(random));
