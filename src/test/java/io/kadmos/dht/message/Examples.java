@@ -173,7 +173,6 @@ final class Examples {
                 new Response.Preempted(BALLOT),
                 new Response.WrongEpoch(TRANSITION),
                 new Response.NotActive(), new Response.Corrupt(),
-                new Response.Busy(),
-                new Response.Unsupported());
+                new Response.Busy(), new Response.Unsupported());
     }
 }
