@@ -1,6 +1,9 @@
 package io.kadmos.dht.register.upkeep;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -11,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
+import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
@@ -25,14 +30,26 @@ import io.kadmos.dht.storage.Rows;
  */
 final class OldTombstones {
 
+    /**
+     * In a slot with more rows, each page waits for the one before, and then for a multiple of the time that it took.
+     * All members drop at the same moment, and would otherwise keep clients from their disks for seconds.
+     */
+    private static final int MAX_UNPACED_ROWS = 4_096;
+    private static final int CONCURRENT_LOADS = 32;
+    private static final int PAUSE_PER_PAGE = 4;
+    /** A busy node must still drop tombstones faster than one key's writes create them. */
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
+
     private final SlotTable table;
     private final Rows rows;
+    private final EventLoop loop;
     private final SequencedMap<Slot, SlotEpoch> waiting = new LinkedHashMap<>();
     private @Nullable Slot collecting;
 
-    OldTombstones(SlotTable table, Rows rows) {
+    OldTombstones(SlotTable table, Rows rows, EventLoop loop) {
         this.table = table;
         this.rows = rows;
+        this.loop = loop;
     }
 
     /**
@@ -79,30 +96,41 @@ final class OldTombstones {
 
     private void forgetAfterKey(SlotEpoch where, @Nullable Key after, @Nullable Key last, Predicate<Key> isChosen,
             Runnable ended) {
+        Duration began = loop.uptime();
         rows.list(where.slot(), after, Response.Rows.MAX_ROWS, found -> {
             Listing listing = found.orElse(Listing.NOTHING);
-            listing.items().stream().filter(item -> isForgettable(where, item.header()))
+            List<Key> old = listing.items().stream().filter(item -> isForgettable(where, item.header()))
                     .filter(item -> isUpTo(item.key(), last) && isChosen.test(item.key()))
-                    .forEach(item -> forget(where, item.key()));
-            if (listing.more() && (last == null || Key.BY_ID.compare(listing.last(), last) < 0)) {
-                forgetAfterKey(where, listing.last(), last, isChosen, ended);
+                    .map(Listing.Item::key).toList();
+            Runnable next = listing.more() && (last == null || Key.BY_ID.compare(listing.last(), last) < 0)
+                    ? () -> forgetAfterKey(where, listing.last(), last, isChosen, ended)
+                    : ended;
+            if (rows.count(where.slot()) > MAX_UNPACED_ROWS) {
+                Parallel.forEach(old, CONCURRENT_LOADS, (key, done) -> forget(where, key, done),
+                        () -> loop.schedule(pauseAfterPage(began), next));
             } else {
-                ended.run();
+                old.forEach(key -> forget(where, key, () -> {}));
+                next.run();
             }
         });
+    }
+
+    private Duration pauseAfterPage(Duration began) {
+        return Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_PAGE), LONGEST_PAUSE));
     }
 
     private static boolean isUpTo(Key key, @Nullable Key last) {
         return last == null || Key.BY_ID.compare(key, last) <= 0;
     }
 
-    private void forget(SlotEpoch where, Key key) {
+    private void forget(SlotEpoch where, Key key, Runnable done) {
         rows.load(where.slot(), key, row -> {
             boolean isStill = !row.isCorrupt()
                     && row.record().filter(record -> isForgettable(where, record.header())).isPresent();
             if (isStill) {
                 rows.erase(row);
             }
+            done.run();
         });
     }
 

@@ -68,7 +68,7 @@ final class SlotPull {
         this.missing = missing;
         this.source = source;
         this.where = where;
-        this.tombstones = new OldTombstones(replica.table(), replica.rows());
+        this.tombstones = new OldTombstones(replica.table(), replica.rows(), loop);
     }
 
     void start(Runnable whenDone) {

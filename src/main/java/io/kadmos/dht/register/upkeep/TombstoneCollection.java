@@ -40,7 +40,7 @@ public final class TombstoneCollection {
     /** Collects in the rows of this node. */
     public TombstoneCollection(SlotContext context) {
         this.context = context;
-        this.tombstones = new OldTombstones(context.table(), context.rows());
+        this.tombstones = new OldTombstones(context.table(), context.rows(), context.loop());
     }
 
     /**

@@ -63,7 +63,7 @@ public final class LockInANewEpoch {
         if (rows.count(slot) != 2) {
             return Optional.empty();
         }
-        new OldTombstones(table, rows).forgetAll(new SlotEpoch(slot, 2));
+        new OldTombstones(table, rows, new FakeLoop()).forgetAll(new SlotEpoch(slot, 2));
         return Optional.of(rows.count(slot) == 0);
     }
 }

@@ -51,7 +51,7 @@ class OldTombstonesTest {
     private final FakeLoop loop = new FakeLoop();
     private final Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
     private final SlotTable table = new SlotTable(SELF, new SlotStates(disk), rows, new DiskTrust(SELF, 0));
-    private final OldTombstones tombstones = new OldTombstones(table, rows);
+    private final OldTombstones tombstones = new OldTombstones(table, rows, loop);
 
     /** The key is deleted in epoch 1, and the same member serves epoch 2. */
     @BeforeEach
@@ -107,6 +107,19 @@ class OldTombstonesTest {
         assertThat(record(present)).isPresent();
     }
 
+    @Test
+    void pausesAfterEachPageOfALargeSlot() {
+        IntStream.range(1, 5_000).forEach(i -> store(Key.of("key-" + i), tombstone(1)));
+
+        tombstones.forgetAll(SECOND);
+
+        assertThat(rows.tombstones(SLOT)).isEqualTo(5_000 - Response.Rows.MAX_ROWS);
+        assertThat(tombstones.isPending(SLOT)).isTrue();
+        IntStream.range(0, 10).forEach(_ -> loop.fireTimers());
+        assertThat(rows.tombstones(SLOT)).isZero();
+        assertThat(tombstones.isPending(SLOT)).isFalse();
+    }
+
     /** Simulates the state after a restart, when no row is cached. */
     @Test
     void keepsAKeyThatIsWrittenAgainWhileItsTombstoneIsLookedUp() {
@@ -117,7 +130,7 @@ class OldTombstonesTest {
         disk.sync();
         disk.keepNextResponse();
         started.load(SLOT, KEY, row -> started.store(row, again, () -> {}));
-        new OldTombstones(table, started).forgetAll(SECOND);
+        new OldTombstones(table, started, loop).forgetAll(SECOND);
         disk.reply();
         disk.sync();
         started.load(SLOT, KEY, row -> assertThat(row.record()).contains(again));
