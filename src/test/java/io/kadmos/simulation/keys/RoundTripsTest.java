@@ -156,7 +156,8 @@ class RoundTripsTest {
                 case GET -> node.get(keys.getFirst(), Consistency.LINEARIZABLE, call).thenApply(Read.class::isInstance);
                 case PUT -> write(put, Conditions.NONE);
                 case COMPARE_AND_SET -> write(put, Conditions.NONE.andUnchanged(version));
-                case UPDATE -> write(new Effect.Update(Next.Value::new, null), Conditions.NONE);
+                case UPDATE ->
+                    write(new Effect.Update(_ -> new Next.Value(Scenario.body(value)), null), Conditions.NONE);
                 case DELETE -> write(new Effect.Delete(), Conditions.NONE);
                 case TRANSACTION -> node.transact(new Transaction(List.of(),
                         keys.stream().map(key -> Steps.put(key, value)).toList(), List.of(),
@@ -165,7 +166,7 @@ class RoundTripsTest {
             };
         }
 
-        /** The key of the stored result has the members of the other keys, so that no count depends on chance. */
+        // The key of the stored result has the members of the other keys, so that no count depends on chance.
         private OpId transactionId() {
             Set<Machine> members = Set.copyOf(scenario.cluster().members(keys.getFirst()));
             return Stream.generate(() -> scenario.keyed(new Effect.Delete(), Conditions.NONE).op())

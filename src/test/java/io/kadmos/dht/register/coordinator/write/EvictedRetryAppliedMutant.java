@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import org.jspecify.annotations.Nullable;
+
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.WriteHistory;
@@ -11,7 +13,7 @@ final class EvictedRetryAppliedMutant {
 
     private EvictedRetryAppliedMutant() {}
 
-    static OpId lookupFor(Write write, WriteHistory history, TrustedTime now) {
+    static @Nullable OpId lookupFor(Write write, WriteHistory history, TrustedTime now) {
         OpId op = ((Mutation) Private.get(write, "mutation")).op();
         return history.find(op).isPresent() ? op : write.lookupFor(history, now);
     }

@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import org.jspecify.annotations.Nullable;
+
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.WriteHistory;
@@ -9,7 +11,7 @@ final class ResolveSkipsReceiptMutant {
 
     private ResolveSkipsReceiptMutant() {}
 
-    static AppliedOp unrecordedEviction(LockRound round, WriteHistory history, TrustedTime now) {
+    static @Nullable AppliedOp unrecordedEviction(LockRound round, WriteHistory history, TrustedTime now) {
         return null;
     }
 }
