@@ -28,17 +28,20 @@ final class RowLoader {
     private final RowCache cached;
     private final BodyTable bodies;
     private final PromiseCeiling ceiling;
+    private final SegmentDigests segments;
     private final Consumer<NodeEvent> events;
     private final Map<Key, List<Runnable>> loading = new HashMap<>();
     private final DepartedRows departed = new DepartedRows();
     private final long promisedBeforeStart;
     private Consumer<Key> corruptionListener = key -> {};
 
-    RowLoader(Disk disk, RowCache cached, BodyTable bodies, PromiseCeiling ceiling, Consumer<NodeEvent> events) {
+    RowLoader(Disk disk, RowCache cached, BodyTable bodies, PromiseCeiling ceiling, SegmentDigests segments,
+            Consumer<NodeEvent> events) {
         this.disk = disk;
         this.cached = cached;
         this.bodies = bodies;
         this.ceiling = ceiling;
+        this.segments = segments;
         this.events = events;
         this.promisedBeforeStart = ceiling.durable();
     }
@@ -143,6 +146,7 @@ final class RowLoader {
 
     /** A row that is found corrupt again has made no promise since, except the recorded one (protocol.md R15). */
     private Row corrupt(Slot slot, Key key, boolean isReadError) {
+        segments.invalidate(slot);
         Optional<Departed> left = departed.remove(key).filter(Departed::corrupt);
         if (left.isEmpty() || !isReadError) { // otherwise each repair's read would start another repair
             events.accept(new CorruptionFound(slot.index()));

@@ -83,7 +83,7 @@ public final class Rows {
         this.scans = new RowScans(disk, this, bodies::isCorrupt);
         this.events = events;
         this.transactions = new TransactionRows(disk);
-        this.loader = new RowLoader(disk, cached, bodies, ceiling, events);
+        this.loader = new RowLoader(disk, cached, bodies, ceiling, digests.segments(), events);
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
         this.edits = new RowEdits(digests, index, bodies, complete);

@@ -283,6 +283,24 @@ class RowsTest extends RowsFixture {
         assertThat(row().promised(1)).isEqualTo(above);
     }
 
+    /** A state transfer would otherwise skip the segment, and not replace the row (protocol.md T14). */
+    @Test
+    void dropsTheSegmentDigestsWhenALoadFindsACorruptRow() {
+        store(record(1, "value"));
+        for (int i = 0; i < 2_048; i++) {
+            rows.load(SLOT, Key.of("key " + i), row -> rows.store(row, record(1, "value"), () -> {}));
+        }
+        disk.sync();
+        rows = restart(1 << 20);
+        rows.list(SLOT, null, 4_096, _ -> {});
+        assertThat(rows.segments().of(SLOT)).isPresent();
+        disk.corrupt('r');
+
+        assertThat(row().isCorrupt()).isTrue();
+
+        assertThat(rows.segments().of(SLOT).isPresent()).isFalse();
+    }
+
     private void promise(int counter) {
         rows.load(SLOT, Key.of("key " + counter), row -> row.promise(ballot(counter)));
     }
