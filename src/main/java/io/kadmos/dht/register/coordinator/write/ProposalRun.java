@@ -69,6 +69,8 @@ public final class ProposalRun {
     private @Nullable EarlyWrites earlyWrites;
     private @Nullable KeyQueues queues;
     private int rounds;
+    /** Set when a round has found no quorum, which busy members may have denied to the value of a queued write. */
+    private boolean runsAlone;
     /** How the early ACCEPT has gone so far; null if none was sent. */
     private @Nullable EarlyEnd earlyEnd;
 
@@ -155,6 +157,7 @@ public final class ProposalRun {
     }
 
     void retryWithBackoff() {
+        runsAlone = true;
         if (deadline.hasPassed()) {
             abort(NotApplied.Reason.NO_QUORUM);
         } else {
@@ -251,7 +254,7 @@ public final class ProposalRun {
     /** The queued writes that may share a round of this run (protocol.md R29). */
     List<Write> queuedWrites() {
         List<Write> queued = queues == null || !(operation instanceof Write) ? List.of() : queues.shareableWrites(key);
-        return queued.isEmpty() || isShareable() ? queued : List.of();
+        return queued.isEmpty() || (!runsAlone && isShareable()) ? queued : List.of();
     }
 
     void endQueued(Write write, Ending ending) {
