@@ -5,6 +5,7 @@ import static io.kadmos.simulation.script.Facts.onlyHold;
 import java.time.Duration;
 import java.util.List;
 
+import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Topology;
@@ -18,7 +19,7 @@ public final class RepairScenarios {
     private static final Topology TWO_ZONES = new Topology(Topology.Rule.NEAREST, 2);
     /** The only machine of the second zone, which the other two leave out of their quorums. */
     private static final int FAR = 1;
-    private static final String TOO_LONG_FOR_AN_EARLY_ACCEPT = "x".repeat(1_000);
+    private static final String TOO_LONG_FOR_AN_EARLY_ACCEPT = "x".repeat(Bodies.MEDIUM_BYTES + 1);
 
     private RepairScenarios() {}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Version;
@@ -37,7 +38,8 @@ public final class WatchScenarios {
             RecordingSubscriber first = new RecordingSubscriber();
             WatchHandle watching = watch(script, 0, WatchHandle.NOW, first);
             script.slowNetwork(SLOW);
-            Writing writing = script.beginPut(1, "late".repeat(250)); // too large for an early ACCEPT
+            // The value is too large for an early ACCEPT.
+            Writing writing = script.beginPut(1, "x".repeat(Bodies.MEDIUM_BYTES + 1));
             script.pass(SLOW.dividedBy(10)); // PREPARE is in flight
             script.freeze(1);
             script.fastNetwork();

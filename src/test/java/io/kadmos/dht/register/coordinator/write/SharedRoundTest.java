@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
