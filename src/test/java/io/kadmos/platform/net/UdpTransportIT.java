@@ -2,6 +2,7 @@ package io.kadmos.platform.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -210,9 +211,11 @@ final class UdpTransportIT {
     void refusesAPortThatIsTaken() throws Exception {
         int port = FreePorts.draw();
         try (UdpTransport _ = UdpTransport.bind(loop, LOOPBACK, port)) {
+            // The system describes the cause in the language of the locale.
+            Throwable inUse = catchThrowable(() -> new DatagramSocket(port, InetAddress.getLoopbackAddress()).close());
             assertThatThrownBy(() -> UdpTransport.bind(loop, LOOPBACK, port))
                     .isInstanceOf(PortUnavailableException.class).hasMessageContaining("UDP 127.0.0.1 port " + port)
-                    .hasMessageContaining("in use");
+                    .hasMessageContaining(inUse.getMessage());
         }
     }
 
