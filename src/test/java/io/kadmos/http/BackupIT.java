@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -68,8 +69,10 @@ final class BackupIT {
     void anotherClusterHasEverythingAfterwards() {
         try (RunningGateway other = RunningGateway.start("--kadmos.cluster.name=other")) {
             other.put("/kv/key/7", "replaced");
+            Instant began = Instant.now();
             HttpResponse<String> imported = other.send("POST", "/cluster/import", backup,
                     "Content-Type: application/x-ndjson");
+            Duration importTime = Duration.between(began, Instant.now());
             assertThat(imported.statusCode()).isEqualTo(200);
             assertThat(imported.body()).isEqualTo("{\"imported\":305,\"skipped\":0,\"failed\":0}");
             for (int i = 0; i < KEYS; i++) {
@@ -81,10 +84,13 @@ final class BackupIT {
             assertThat(other.get("/kv/empty").body()).isEmpty();
             assertThat(other.get("/kv/encoded").headers().firstValue("Content-Encoding")).hasValue("gzip, br");
             assertThat(other.get("/kv/%C3%BC%22").body()).isEqualTo("ü");
-            assertThat(other.get("/kv/ends").headers().firstValue("Kadmos-Expires-At").orElseThrow().substring(0, 19))
-                    .isEqualTo(gateway.get("/kv/ends").headers().firstValue("Kadmos-Expires-At").orElseThrow()
-                            .substring(0, 19));
+            // The import writes the remaining TTL, which starts a moment after it was computed.
+            assertThat(Duration.between(expiryAt(gateway), expiryAt(other)).abs()).isLessThan(importTime);
         }
+    }
+
+    private static Instant expiryAt(RunningGateway node) {
+        return Instant.parse(node.get("/kv/ends").headers().firstValue("Kadmos-Expires-At").orElseThrow());
     }
 
     @Test
