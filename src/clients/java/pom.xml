@@ -82,7 +82,8 @@
             </plugin>
             <plugin>
                 <artifactId>maven-source-plugin</artifactId>
-                <version>3.5.0</version>
+                <!-- Version 3.5.0 rejects Maven 3.8, which Debian 12 provides. -->
+                <version>3.3.1</version>
                 <executions>
                     <execution>
                         <goals>
