@@ -297,7 +297,7 @@ abstract class ClientScenarios extends ClientFixture {
 
     @Test
     void aNodeWithoutGuardsAndBoundsDropsNeither() throws Exception {
-        String old = startRelease();
+        String old = startRelease("0.5.0");
         inEachLanguage(it -> {
             ClientDriver client = it.connect(old);
             for (String name : List.of("a", "\uff5e", "𝄞")) { // in the order of UTF-8, but not of UTF-16
