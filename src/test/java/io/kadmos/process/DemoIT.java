@@ -21,12 +21,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 import io.kadmos.process.KeyValueClient.Gateway;
 
 /** Runs the demo as users do: its controls, its page of the manual, and 32 nodes with lookups and failures. */
 @Tag("long")
+@Isolated("replacing nodes of a demo of 32 keeps every core busy")
 final class DemoIT {
 
     private static final int GATEWAYS = 5;
