@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
-import io.kadmos.process.FaultyProxy;
-import io.kadmos.process.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy;
+import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** Runs {@code kadmos txn} against one node. */
 final class TransactionCommandIT {

@@ -27,7 +27,7 @@ import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.OptionNames;
 import io.kadmos.client.internal.Tls;
-import io.kadmos.process.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** How blocking methods end at an interrupt, at {@code close} and beside a silent node, and what they leave behind. */
 final class CancellationIT extends ClientScenario {

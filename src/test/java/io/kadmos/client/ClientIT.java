@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.process.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** Reads, writes, updates and batches. */
 final class ClientIT extends ClientScenario {

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 import io.kadmos.http.RunningGateway;
-import io.kadmos.process.FaultyProxy;
-import io.kadmos.process.FaultyProxy.Exchange;
-import io.kadmos.process.FaultyProxy.Script;
+import io.kadmos.testing.FaultyProxy;
+import io.kadmos.testing.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy.Script;
 
 /** The Java client against one node, through a proxy that causes one chosen fault. The client's clock can jump. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

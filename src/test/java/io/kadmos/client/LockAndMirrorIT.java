@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.process.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** What the client keeps up in the background. */
 final class LockAndMirrorIT extends ClientScenario {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.core.JsonParser;
 
-import io.kadmos.process.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** The client's jar on the module path of Java 17, in a process whose JVM-wide state a test may change. */
 @Tag("long")

@@ -15,7 +15,7 @@ import org.springframework.mock.env.MockPropertySource;
 
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
-import io.kadmos.process.ManualPage;
+import io.kadmos.testing.ManualPage;
 
 /** Spring Boot loads settings from a node as docs/clients.md says. */
 @Tag("long")

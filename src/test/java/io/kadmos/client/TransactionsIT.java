@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.process.FaultyProxy.Exchange;
-import io.kadmos.process.FaultyProxy.Script;
+import io.kadmos.testing.FaultyProxy.Exchange;
+import io.kadmos.testing.FaultyProxy.Script;
 
 /** Transactions, and updates of several keys. */
 final class TransactionsIT extends ClientScenario {

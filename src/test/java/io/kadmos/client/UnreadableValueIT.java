@@ -19,9 +19,9 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
-import io.kadmos.process.FaultyProxy.Exchange;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.store.KeyOperations;
+import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** A mirror beside a value that its event omits, and that a GET cannot read. */
 final class UnreadableValueIT extends ClientScenario {

@@ -34,8 +34,8 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import io.kadmos.Kadmos;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.http.events.EventFeed;
-import io.kadmos.process.FreePorts;
 import io.kadmos.service.limits.Admission;
+import io.kadmos.testing.FreePorts;
 
 /**
  * A single-node cluster in this process, with free ports and in-memory storage, and an HTTP client for it. The client

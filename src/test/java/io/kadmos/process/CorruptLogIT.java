@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ProcessNode;
+
 /** A node is killed, and its write-ahead log is then torn or corrupt. LogRecoveryIT tries every byte of a log. */
 @Tag("long")
 final class CorruptLogIT {

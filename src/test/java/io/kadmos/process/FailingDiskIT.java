@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.rocksdb.TestVolume;
+import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.ProcessNode;
 
 /** Tests a single node whose device fails temporarily: a write reaches the page cache, but fsync returns EIO. */
 @Tag("long")

@@ -22,6 +22,9 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ProcessNode;
+
 /**
  * Clients that compete for one lock, and transfer between two accounts under its lease. They never check whether they
  * still hold the lock, and often pause for longer than its TTL. Each transfer also replaces the fencing token in a

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.testing.ProcessNode;
+
 /** Tests which files the packaged jar contains and omits. */
 final class JarIT {
 

@@ -17,6 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.kadmos.testing.AotCache;
+import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.ManualShell;
+import io.kadmos.testing.ManualStep;
+import io.kadmos.testing.ProcessNode;
+
 /**
  * Follows the tutorial with real bash and curl, including the commands that start and kill nodes, and runs the other
  * pages' examples against the tutorial's cluster. Only the ports and the path of the jar are replaced.

@@ -13,6 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
+import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ProcessNode;
+
 /**
  * Kills and restarts three node processes on loopback. No acknowledged write may be lost, and a rolling restart must
  * not fail any request.

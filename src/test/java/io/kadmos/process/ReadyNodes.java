@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.kadmos.testing.ProcessNode;
+
 /** Acts like a load balancer: polls the readiness of every node, and routes clients to the ready nodes. */
 final class ReadyNodes implements AutoCloseable {
 

@@ -21,6 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 import io.kadmos.dht.register.transaction.HaltAtCommit;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.simulation.mutants.MutantLoader;
+import io.kadmos.testing.AotCache;
+import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.Tool;
+import io.kadmos.testing.load.Phase;
 
 /** Upgrades a cluster from the real jar of the last release and rolls it back, one node at a time and under load. */
 @Tag("long")

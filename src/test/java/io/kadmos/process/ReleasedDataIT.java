@@ -31,6 +31,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import io.kadmos.http.RunningGateway;
+import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ProcessNode;
 
 /**
  * Tests that the data directory and the backup written by each release open without loss. The release was killed, and

@@ -16,6 +16,8 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.testing.ProcessNode;
+
 /**
  * Verifies that each kind of value that {@code .ci/release-fixtures} writes has kept its meaning for a client. Equal
  * exports do not show that, because a later version might misread the same stored content type or key.

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 
 import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ProcessNode;
 
 /**
  * Clients that add to counters with an {@code Idempotency-Key}, and send every request through each node in turn: twice

@@ -1,6 +1,6 @@
 /**
- * Tests of whole processes, which start the packaged jar as users do. {@code ProcessNode} runs one node,
- * {@code ProcessCluster} runs several, and {@code Load} generates client traffic.
+ * The tests of whole processes that every change must pass: crashes, the upgrade from the last release, the data of all
+ * releases, and the tutorial.
  */
 @NullMarked
 package io.kadmos.process;

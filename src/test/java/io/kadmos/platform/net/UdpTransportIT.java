@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.id.Endpoint;
-import io.kadmos.process.FreePorts;
+import io.kadmos.testing.FreePorts;
 
 final class UdpTransportIT {
 

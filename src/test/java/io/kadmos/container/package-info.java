@@ -1,8 +1,0 @@
-/**
- * Tests of the Dockerfile's image in real containers, built on {@code ContainerCluster} and {@code ContainerNode}. They
- * require a Docker engine, and are skipped if none is reachable.
- */
-@NullMarked
-package io.kadmos.container;
-
-import org.jspecify.annotations.NullMarked;

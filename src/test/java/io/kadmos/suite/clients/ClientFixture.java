@@ -1,0 +1,175 @@
+package io.kadmos.suite.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+import io.kadmos.client.KadmosClient;
+import io.kadmos.testing.FaultyProxy;
+import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.InitializedCluster;
+import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.Tool;
+
+/** One cluster with TLS and tokens, and one installation of the three clients, for all tests of the clients. */
+abstract class ClientFixture {
+
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    @TempDir
+    static Path directory;
+    static InstalledClients clients;
+    static InitializedCluster cluster;
+    /** A client of the test itself, which no fault reaches. */
+    static KadmosClient direct;
+
+    private final Queue<AutoCloseable> resources = new ConcurrentLinkedQueue<>();
+
+    /** What a test does in one language. */
+    @FunctionalInterface
+    interface Scenario {
+
+        void play(Run run) throws Exception;
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        clients = new InstalledClients(directory);
+        cluster = new InitializedCluster(directory);
+        direct = cluster.client();
+        for (ProcessNode node : cluster.nodes()) {
+            node.start();
+        }
+        ClientDriver.saveAll(clients);
+        ClientExamples.saveAll(clients);
+        clients.install();
+        for (ProcessNode node : cluster.nodes()) {
+            node.awaitReady();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            direct.close();
+            cluster.close();
+        }
+    }
+
+    @AfterEach
+    void closeResources() {
+        assertAll(resources.stream().map(resource -> resource::close));
+    }
+
+    /** Closes the resource after the test. */
+    <T extends AutoCloseable> T closing(T resource) {
+        resources.add(resource);
+        return resource;
+    }
+
+    /** Plays a scenario in all languages at the same time, because most of it is waiting. */
+    void inEachLanguage(Scenario scenario) {
+        Phaser meetings = new Phaser(ClientLanguage.values().length);
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            assertAll(Stream.of(ClientLanguage.values()).<Executable>map(language -> {
+                Future<?> played = threads.submit(() -> {
+                    try {
+                        scenario.play(new Run(language, meetings));
+                        return language;
+                    } finally {
+                        meetings.arriveAndDeregister();
+                    }
+                });
+                return () -> assertAll(language.name(), played::get);
+            }).toList());
+        }
+    }
+
+    /** Starts a lone node of a release, with the arguments of .ci/previous-release, and returns its URL. */
+    String startRelease(String... version) throws Exception {
+        Tool.Result build = Tool.named("bash")
+                .run(Stream.concat(Stream.of(".ci/previous-release"), Stream.of(version)).toArray(String[]::new));
+        assertThat(build.status()).as(build.output()).isZero();
+        Path jar = Path.of(build.output().lines().toList().getLast());
+        ProcessNode node = new ProcessNode(directory.resolve(jar.getFileName()), FreePorts.draw(), List.of(
+                "--server.address=127.0.0.1", "--kadmos.peer.bind-host=127.0.0.1", "--kadmos.storage.engine=memory"));
+        resources.add(node::kill);
+        node.startFrom(jar, List.of());
+        node.awaitReady();
+        return "http://" + node.address();
+    }
+
+    /** The variables of the cluster, of which some are replaced. */
+    static Map<String, String> environmentWith(Map<String, String> replacements) {
+        Map<String, String> environment = new HashMap<>(cluster.environment());
+        environment.putAll(replacements);
+        return environment;
+    }
+
+    /** A scenario in one language. */
+    final class Run {
+
+        private final ClientLanguage language;
+        private final Phaser meetings;
+        private final String prefix = UUID.randomUUID() + "/";
+
+        private Run(ClientLanguage language, Phaser meetings) {
+            this.language = language;
+            this.meetings = meetings;
+        }
+
+        boolean isJava() {
+            return language == ClientLanguage.JAVA;
+        }
+
+        /** A key that no other run has. */
+        String key(String name) {
+            return prefix + name;
+        }
+
+        ClientDriver connect() throws IOException {
+            return connect(Map.of());
+        }
+
+        ClientDriver connect(String urls) throws IOException {
+            return connect(Map.of("KADMOS_URL", urls));
+        }
+
+        ClientDriver connect(Map<String, String> variables) throws IOException {
+            return closing(new ClientDriver(clients, language, environmentWith(variables)));
+        }
+
+        FaultyProxy proxy(int node, FaultyProxy.Script script) throws IOException {
+            FaultyProxy proxy = closing(cluster.proxy(node));
+            proxy.use(script);
+            return proxy;
+        }
+
+        /** Waits for the other languages, and then takes a step once for all. */
+        void meet(Runnable step) {
+            meetings.arriveAndAwaitAdvance();
+            if (isJava()) {
+                step.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.kadmos.suite.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.ColorScheme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+import io.kadmos.http.RunningGateway;
+import io.kadmos.testing.Browser;
+import io.kadmos.testing.HostNetwork;
+
+/** Tests the console's usage bars and history in a real browser. */
+@ResourceLock(HostNetwork.LOCK)
+@Tag("long")
+final class PolicyConsoleIT {
+
+    @RegisterExtension
+    @AutoClose
+    private final Browser browser = Browser.start();
+
+    @Test
+    void showsUsageAndRevertsADeletedKey(@TempDir Path directory) throws IOException {
+        Path policies = Files.writeString(directory.resolve("policies.yaml"),
+                "policies: [{prefix: <b>/, quota: 1MB}, {prefix: tofu/, history: {prefix: old/, keep: 1d}}]");
+        try (RunningGateway node = RunningGateway.start("--kadmos.policies.file=" + policies,
+                "--kadmos.http.request-deadline=20s", "--kadmos.replication.factor=1")) {
+            node.put("/kv/%3Cb%3E/a", "a".repeat(500_000));
+            node.put("/kv/tofu/a%20&%20b", "the state");
+            node.send("DELETE", "/kv/tofu/a%20&%20b", "");
+            String console = "http://127.0.0.1:" + node.port("local.server.port") + "/console/";
+            Page page = browser.open(1360, 900, ColorScheme.LIGHT);
+
+            page.navigate(console + "cluster.html");
+            assertThat(page.locator("#usage tr:has-text('<b>/') .measure")).hasText("48%");
+            Browser.assertLegible(page, "console-usage");
+
+            // A single node has no peers, so the responses of a larger cluster stand in.
+            page.route("**/cluster/usage", route -> route.fulfill(new Route.FulfillOptions()
+                    .setContentType("application/json").setBody("{\"prefixes\":[],\"differingNodes\":[\"bob\"]}")));
+            page.reload();
+            assertThat(page.locator("#health h2")).hasText("Policies differ");
+            page.unrouteAll();
+
+            page.navigate(console + "keys.html");
+            page.locator("#open-name").fill("tofu/a & b");
+            page.locator("#open-key button").click();
+            page.locator("#versions").getByText("Revert").click();
+            Browser.confirm(page);
+            assertThat(page.locator("#value")).hasValue("the state");
+            Browser.assertLegible(page, "console-history");
+        }
+    }
+}
