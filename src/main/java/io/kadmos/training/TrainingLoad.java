@@ -32,7 +32,8 @@ final class TrainingLoad {
     private static final Duration PAUSE = Duration.ofMillis(200);
     /** The JDK keeps five idle connections per server. */
     private static final int CLIENTS = 15;
-    private static final int ROUNDS = 12_000;
+    /** Tests of the launcher shorten the training. It needs at least 40 rounds. */
+    private static final int ROUNDS = Integer.getInteger("training.rounds", 12_000);
     private static final int KEYS = 8_000;
     private static final int SMALL_BYTES = 100;
     /** One in this many rounds also sends the less common requests. */

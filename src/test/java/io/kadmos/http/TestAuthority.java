@@ -15,6 +15,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
+import io.kadmos.testing.JavaCommand;
+
 /** A certificate authority for tests, which issues certificates with the JDK's keytool. */
 public final class TestAuthority {
 
@@ -101,9 +103,8 @@ public final class TestAuthority {
     }
 
     private String keytool(String alias, String command, String... options) throws Exception {
-        List<String> line = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool")
-                .toString(), command, "-alias", alias, "-keystore", file(alias, "p12").toString(), "-storetype",
-                "PKCS12", "-storepass", PASSWORD));
+        List<String> line = new ArrayList<>(JavaCommand.tool("keytool").with("-J-XX:TieredStopAtLevel=1", command, "-alias", alias, "-keystore", file(alias, "p12").toString(), "-storetype",
+                "PKCS12", "-storepass", PASSWORD).words());
         line.addAll(List.of(options));
         Process keytool = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

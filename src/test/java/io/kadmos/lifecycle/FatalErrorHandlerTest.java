@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.platform.process.FatalErrorHandler;
+import io.kadmos.testing.JavaCommand;
 
 @Tag("long")
 final class FatalErrorHandlerTest {
@@ -53,11 +54,9 @@ final class FatalErrorHandlerTest {
     }
 
     private Process start(String kind) throws IOException {
-        return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx32m",
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow", "-cp",
+        return JavaCommand.withoutCache().with("-Xmx32m", "-cp",
                 System.getProperty("java.class.path"), ExhaustedProcess.class.getName(), kind,
-                directory.toString()).redirectOutput(logs.resolve("out").toFile()).start();
+                directory.toString()).builder().redirectOutput(logs.resolve("out").toFile()).start();
     }
 
     private static List<String> errors(Process process) throws IOException, InterruptedException {

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.simulation.mutants.MutantLoader;
+import io.kadmos.testing.JavaCommand;
 
 /** Tests the model itself: it must find each of the {@link Mutations}, with a rule that begins as listed. */
 @Tag("long")
@@ -43,10 +44,9 @@ final class ModelMutantsIT {
             """)
     void findsAMutant(String method, String seed, String rule, @TempDir Path classes) throws Exception {
         MutantLoader.write("io.kadmos." + method, Mutations.class, classes);
-        Process search = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-Xmx2g", "--enable-native-access=ALL-UNNAMED", "-cp",
+        Process search = JavaCommand.withoutCache().with("-Xmx2g", "-cp",
                 classes + File.pathSeparator + System.getProperty("java.class.path"), Mutations.class.getName(), seed,
-                SEEDS).redirectErrorStream(true).start();
+                SEEDS).builder().redirectErrorStream(true).start();
         assertThat(search.inputReader().lines().toList()).anyMatch(line -> line.contains("breaks the rule: " + rule));
     }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessNode;
 
 /** Tests which files the packaged jar contains and omits. */
@@ -89,8 +90,8 @@ final class JarIT {
     private record Run(int code, String output) {}
 
     private Run run(String argument) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow", "-jar", JAR.toString(), argument)
+        Process process = JavaCommand.tool("java")
+                .with("-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow").packagedJar().with(argument).builder()
                 .directory(directory.toFile()).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Run(process.waitFor(), output);

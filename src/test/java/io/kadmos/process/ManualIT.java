@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -17,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.testing.AotCache;
 import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ManualShell;
 import io.kadmos.testing.ManualStep;
 import io.kadmos.testing.ProcessNode;
@@ -59,17 +58,15 @@ final class ManualIT {
 
     /** Moves the default ports, keeps the nodes on loopback, and makes them start quickly and tolerate slowness. */
     private String prelude(Path directory) {
-        List<String> java = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx160m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + directory));
-        java.addAll(AotCache.options());
+        String java = JavaCommand.forNode().with("-Djava.io.tmpdir=" + directory).quoted();
         String arrays = ports.entrySet().stream()
                 .map(entry -> "ports" + entry.getKey() + "=(" + words(entry.getValue()) + ")\n")
                 .collect(Collectors.joining());
-        return arrays + "java() { exec " + words(java) + " \"$@\"; }\n" + relocate("""
+        String functions = "java() { exec %s \"$@\"; }; kadmos() { %s \"$@\"; }; ".formatted(java, JavaCommand.kadmos().quoted());
+        return arrays + functions + relocate("""
                 export SERVER_PORT=8080 MANAGEMENT_SERVER_PORT=9080 KADMOS_PEER_PORT=7400
                 export SERVER_ADDRESS=127.0.0.1 MANAGEMENT_SERVER_ADDRESS=127.0.0.1 KADMOS_PEER_BINDHOST=127.0.0.1
                 export KADMOS_NODE_STOPDELAY=0s KADMOS_HTTP_REQUESTDEADLINE=30s KADMOS_URL=http://127.0.0.1:8080
-                kadmos() { (java -jar target/kadmos-*.jar "$@"); }
                 export -f java kadmos
                 """);
     }

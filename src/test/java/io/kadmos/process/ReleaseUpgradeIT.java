@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import io.kadmos.dht.register.transaction.HaltAtCommit;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.simulation.mutants.MutantLoader;
-import io.kadmos.testing.AotCache;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Tool;
@@ -44,7 +44,7 @@ final class ReleaseUpgradeIT {
     @Test
     void historyStaysLinearizableThroughAnUpgradeAndARollback() throws Exception {
         Release previous = previousRelease();
-        Release current = new Release(ProcessNode.jar(), AotCache.options());
+        Release current = new Release(ProcessNode.jar(), JavaCommand.forNode());
         assertThat(previous.version()).isNotEqualTo(current.version());
 
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
@@ -179,7 +179,7 @@ final class ReleaseUpgradeIT {
     private static Release previousRelease() throws Exception {
         Tool.Result build = Tool.named("bash").run(".ci/previous-release");
         assertThat(build.status()).as(build.output()).isZero();
-        return new Release(Path.of(build.output().lines().toList().getLast()), List.of());
+        return new Release(Path.of(build.output().lines().toList().getLast()), JavaCommand.withoutCache());
     }
 
     /** Restarts each node with the release. While the second node is down, every quorum has both versions. */
@@ -203,14 +203,14 @@ final class ReleaseUpgradeIT {
                 .map(node -> node.get("version").asString()).hasSameSizeAs(NAMES).containsOnly(release.version()));
     }
 
-    private record Release(Path jar, List<String> javaOptions) {
+    private record Release(Path jar, JavaCommand java) {
 
         String version() {
             return jar.getFileName().toString().replaceAll("^kadmos-|\\.jar$", "");
         }
 
         void start(ProcessNode node) throws IOException {
-            node.startFrom(jar, javaOptions);
+            node.startFrom(jar, java);
         }
     }
 }

@@ -1,55 +1,50 @@
 package io.kadmos.testing;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.condition.OS;
 
-/**
- * An AOT cache of the classes that the JVM loaded, linked and profiled in a run of the packaged jar. With it, a node
- * starts as it does in the image, with less than half the work. The first test that starts a process trains the cache,
- * once for each jar. If training fails, the tests report that and start their nodes without a cache.
- */
-public final class AotCache {
+import io.kadmos.training.ClientTraining;
 
-    /** Computed once. Other threads block while the cache is being trained. */
-    private static final List<String> OPTIONS = optionsFor(ProcessNode.jar());
+/**
+ * An AOT cache of the classes that the JVM loaded, linked and profiled in a run of the packaged jar. With it, a process
+ * starts as it does in the image, with about half the work. The first test that needs a cache trains it, once for each
+ * jar.
+ */
+final class AotCache {
+
+    static final AotCache NODE = new AotCache("node", AotCache::trainNode);
+    static final AotCache CLIENT = new AotCache("client",
+            java -> java.with("-cp", ProcessNode.jar().toString(), ClientTraining.class.getName()).run().succeeded());
+
     private static final int REQUESTS = 50;
 
-    private AotCache() {}
+    private final String name;
+    private final ThrowingConsumer<JavaCommand> training;
 
-    /** The JVM options for starting a node with the cache. */
-    public static List<String> options() {
-        return OPTIONS;
+    private AotCache(String name, ThrowingConsumer<JavaCommand> training) {
+        this.name = name;
+        this.training = training;
     }
 
-    private static List<String> optionsFor(Path jar) {
+    /** The JVM options that require the cache. Other threads block while the cache is being trained. */
+    synchronized List<String> options() {
         if (OS.WINDOWS.isCurrentOs()) {
-            return List.of(); // training must end with SIGTERM
+            return List.of(); // a node's training must end with SIGTERM
         }
-        Path cache = jar.resolveSibling("kadmos-" + Runtime.version() + ".aot");
-        try {
-            if (!isOf(jar, cache)) {
-                Files.deleteIfExists(cache);
-                train(jar, cache);
-            }
-            return List.of("-XX:AOTCache=" + cache);
-        } catch (IOException | InterruptedException | AssertionError e) {
-            System.out.println("Nodes start without an AOT cache: " + e);
-            return List.of();
+        Path cache = ProcessNode.jar().resolveSibling(name + "-" + Runtime.version() + ".aot");
+        if (cache.toFile().lastModified() < ProcessNode.jar().toFile().lastModified()) {
+            training.accept(JavaCommand.withoutCache().with("-XX:AOTCacheOutput=" + cache));
         }
+        return List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=on");
     }
 
-    private static boolean isOf(Path jar, Path cache) throws IOException {
-        return Files.exists(cache) && Files.getLastModifiedTime(cache).compareTo(Files.getLastModifiedTime(jar)) >= 0;
-    }
-
-    private static void train(Path jar, Path cache) throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        ProcessNode node = new ProcessNode(jar.resolveSibling("training"), FreePorts.draw(), List.of());
+    private static void trainNode(JavaCommand java) throws IOException, InterruptedException {
+        ProcessNode node = new ProcessNode(ProcessNode.jar().resolveSibling("training"), FreePorts.draw(), List.of());
         try {
-            node.start(List.of("-XX:AOTCacheOutput=" + cache));
+            node.startFrom(ProcessNode.jar(), java);
             node.awaitReady();
             for (int i = 0; i < REQUESTS; i++) {
                 node.put("training-" + i, "a value");
@@ -63,10 +58,5 @@ public final class AotCache {
         } finally {
             node.kill();
         }
-        if (!Files.exists(cache)) {
-            throw new IOException("none was made\n" + node.tail());
-        }
-        System.out.println("trained an AOT cache of " + (Files.size(cache) >> 20) + " MiB in "
-                + (System.nanoTime() - began) / 1_000_000 + " ms");
     }
 }

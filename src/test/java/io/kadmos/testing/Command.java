@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -17,12 +16,9 @@ public record Command(Process process, Path outFile, Path errFile) {
 
     /** Starts a command with the URLs of these nodes. Its output goes to files in the directory. */
     public static Command start(Path directory, List<ProcessNode> nodes, String... arguments) throws IOException {
-        List<String> line = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-Xmx64m", "-jar", ProcessNode.jar().toString()));
-        line.addAll(List.of(arguments));
         Path out = Files.createTempFile(directory, "command", ".out");
         Path err = Files.createTempFile(directory, "command", ".err");
-        ProcessBuilder builder = new ProcessBuilder(line).redirectOutput(out.toFile()).redirectError(err.toFile());
+        ProcessBuilder builder = JavaCommand.kadmos(arguments).builder().redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("KADMOS_URL",
                 nodes.stream().map(node -> "http://" + node.address()).collect(Collectors.joining(",")));
         return new Command(builder.start(), out, err);

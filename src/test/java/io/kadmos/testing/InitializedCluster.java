@@ -40,10 +40,7 @@ public final class InitializedCluster implements AutoCloseable {
     /** Writes the files, and starts no node yet. */
     public InitializedCluster(Path directory) throws Exception {
         Path files = directory.resolve("kadmos-cluster");
-        Tool.Result init = new Tool(Path.of(System.getProperty("java.home"), "bin", "java")).run("-jar",
-                ProcessNode.jar().toString(), "init", "--dir", files.toString(), HOSTS.get(0), HOSTS.get(1),
-                HOSTS.get(2));
-        assertThat(init.status()).as(init.output()).isZero();
+        JavaCommand.kadmos("init", "--dir", files.toString()).with(HOSTS).run().succeeded();
         caFile = files.resolve("ca.crt");
         token = Files.readString(files.resolve("admin.env")).replaceFirst("(?s).*KADMOS_TOKEN=(\\S+).*", "$1");
         tls = trusting(caFile);
@@ -104,7 +101,7 @@ public final class InitializedCluster implements AutoCloseable {
     }
 
     /** Waits until every slot keeps its majority without the node. */
-    void awaitSafeToStop(int node) {
+    public void awaitSafeToStop(int node) {
         HttpRequest check = HttpRequest.newBuilder(url(node).resolve("/cluster/stop-check")).timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + token).build();
         try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {

@@ -10,7 +10,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +34,6 @@ import io.kadmos.http.OpenApiValidator;
 /** A node in its own process, started from the packaged jar as users start it. */
 public final class ProcessNode {
 
-    /** The process is so short-lived that C2 would waste two thirds of its CPU time, and G1 a tenth. */
-    private static final List<String> JAVA_OPTIONS = List.of("-Xmx160m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
-            "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
@@ -96,38 +91,37 @@ public final class ProcessNode {
     }
 
     public void start() throws IOException {
-        start(AotCache.options());
+        start(List.of());
     }
 
     /** Starts the node with additional JVM options. */
     public void start(List<String> options) throws IOException {
+        JavaCommand java = JavaCommand.forNode().with(options);
         if (hasFewSlots) { // the AOT cache stays valid while the jar comes first
-            startWithClassPath(jar() + File.pathSeparator + FewSlots.installIn(directory.resolve("classes")), options);
+            startWithClassPath(jar() + File.pathSeparator + FewSlots.installIn(directory.resolve("classes")), java);
         } else {
-            startFrom(jar(), options);
+            startFrom(jar(), java);
         }
     }
 
     /** Starts the node from another jar, such as that of a release. */
-    public void startFrom(Path jar, List<String> options) throws IOException {
-        start(options, List.of("-jar", jar.toString()));
+    public void startFrom(Path jar, JavaCommand java) throws IOException {
+        start(java, List.of("-jar", jar.toString()));
     }
 
     /** Starts the node from the classes of the tests, some of which are replaced by those in a directory. */
     public void startWithClasses(Path replacements, List<String> options) throws IOException {
-        startWithClassPath(replacements + File.pathSeparator + System.getProperty("java.class.path"), options);
+        startWithClassPath(replacements + File.pathSeparator + System.getProperty("java.class.path"),
+                JavaCommand.withoutCache().with(options));
     }
 
-    private void startWithClassPath(String classPath, List<String> options) throws IOException {
-        start(options, List.of("-cp", classPath, Kadmos.class.getName()));
+    private void startWithClassPath(String classPath, JavaCommand java) throws IOException {
+        start(java, List.of("-cp", classPath, Kadmos.class.getName()));
     }
 
-    private void start(List<String> options, List<String> program) throws IOException {
+    private void start(JavaCommand java, List<String> program) throws IOException {
         isOfThisVersion = !program.contains("-jar") || program.contains(jar().toString());
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JAVA_OPTIONS);
-        command.addAll(options);
+        List<String> command = new ArrayList<>(java.words());
         command.add("-Djava.io.tmpdir=" + directory);
         command.addAll(program);
         command.addAll(List.of("--server.port=" + httpPort,
@@ -319,10 +313,8 @@ public final class ProcessNode {
     }
 
     /** The JVM's report on the classes that the node has loaded so far, which includes their names. */
-    public String loadedClasses() throws IOException {
-        Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(started().pid()), "VM.class_hierarchy").start();
-        return new String(asking.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    public String loadedClasses() throws IOException, InterruptedException {
+        return JavaCommand.tool("jcmd").with(Long.toString(pid()), "VM.class_hierarchy").run().succeeded();
     }
 
     /** The end of the node's log. */

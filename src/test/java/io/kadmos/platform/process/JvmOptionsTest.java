@@ -7,14 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.testing.JavaCommand;
+
 /** Checks the options that the image and the manual give to the JVM. */
 final class JvmOptionsTest {
 
     /** The JVM turns adapter caching on when it creates a cache, unless the command line turns it off. */
     @Test
     void noCacheHoldsMachineCodeAndAllCompilerThreadsStartAtOnce() throws Exception {
-        Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@src/main/jvm.options", "-XX:+PrintFlagsFinal", "-version").redirectErrorStream(true).start();
+        Process java = JavaCommand.tool("java").with("@src/main/jvm.options", "-XX:+PrintFlagsFinal", "-version").builder().redirectErrorStream(true).start();
 
         assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .containsPattern("AOTAdapterCaching += false .*command line")
@@ -25,8 +26,7 @@ final class JvmOptionsTest {
     /** Without glibc, the JVM warns that it cannot trim its native heap. */
     @Test
     void onlyTheWarningsAboutTrimmingAreOff() throws Exception {
-        Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@src/main/jvm.options", "-Xlog:logging", "-version").redirectErrorStream(true).start();
+        Process java = JavaCommand.tool("java").with("@src/main/jvm.options", "-Xlog:logging", "-version").builder().redirectErrorStream(true).start();
 
         assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .containsPattern("stdout all=warning,\\S*trimnative\\S*=off");

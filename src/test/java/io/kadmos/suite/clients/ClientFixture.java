@@ -27,6 +27,7 @@ import io.kadmos.client.KadmosClient;
 import io.kadmos.testing.FaultyProxy;
 import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.InitializedCluster;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Tool;
 
@@ -113,7 +114,7 @@ abstract class ClientFixture {
         ProcessNode node = new ProcessNode(directory.resolve(jar.getFileName()), FreePorts.draw(), List.of(
                 "--server.address=127.0.0.1", "--kadmos.peer.bind-host=127.0.0.1", "--kadmos.storage.engine=memory"));
         resources.add(node::kill);
-        node.startFrom(jar, List.of());
+        node.startFrom(jar, JavaCommand.withoutCache());
         node.awaitReady();
         return "http://" + node.address();
     }

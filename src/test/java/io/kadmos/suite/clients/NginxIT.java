@@ -33,9 +33,9 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ManualShell;
 import io.kadmos.testing.ManualStep;
-import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Tool;
 
 /** Runs the documented commands with curl, and the console with Chromium, through a real nginx. */
@@ -83,8 +83,8 @@ final class NginxIT {
         deleteAllKeys();
         try (ManualShell manual = new ManualShell(directory.resolve("manual-" + proxy),
                 commands -> NODE_URL.matcher(commands).replaceAll(proxy.url()))) {
-            manual.send("kadmos() { KADMOS_URL='%s' '%s' -XX:TieredStopAtLevel=1 -jar '%s' \"$@\"; }".formatted(
-                    proxy.url(), Path.of(System.getProperty("java.home"), "bin", "java"), ProcessNode.jar()));
+            manual.send("kadmos() { KADMOS_URL='%s' %s \"$@\"; }".formatted(
+                    proxy.url(), JavaCommand.kadmos().quoted()));
             for (String page : PAGES) {
                 manual.run(ManualStep.of(page));
             }

@@ -34,6 +34,7 @@ import io.kadmos.cli.Invocation;
 import io.kadmos.format.Json;
 import io.kadmos.http.TokenFile;
 import io.kadmos.testing.InitializedCluster;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Script;
 import io.kadmos.testing.Tool;
@@ -368,8 +369,8 @@ final class RecipesIT {
     private Script start(String token, String script) throws IOException {
         return Script.start(directory, Map.of("KADMOS_TOKEN", "the-token-of-" + token, "CHECKPOINT_DISABLE", "1",
                 "RCLONE_CONFIG", directory.resolve("rclone.conf").toString(), "MAVEN_OPTS", "-XX:TieredStopAtLevel=1",
-                "KADMOS_CA_FILE", fromInit("ca.crt").toString(), "JAVA_HOME", System.getProperty("java.home"),
-                "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString()), script);
+                "KADMOS_CA_FILE", fromInit("ca.crt").toString(), "JAVA_HOME", JavaCommand.home(),
+                "JAVA", JavaCommand.tool("java").words().getFirst()), script);
     }
 
     private Path write(String file, String content) throws IOException {

@@ -14,15 +14,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.testing.FreePorts;
-import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.JavaCommand;
 
 /** {@code kadmos demo} from the packaged jar, with a heap of at most 1 GiB. Gateways are numbered from 1. */
 final class DemoProcess implements AutoCloseable {
@@ -40,13 +38,10 @@ final class DemoProcess implements AutoCloseable {
 
     /** Starts the demo in a working directory, and waits until it is ready. */
     DemoProcess(Path directory, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g",
-                "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + directory, "-jar",
-                ProcessNode.jar().toAbsolutePath().toString(), "demo", "--port-offset=" + offset));
-        command.addAll(List.of(options));
+        JavaCommand command = JavaCommand.forNode().with("-Xmx1g", "-Djava.io.tmpdir=" + directory).packagedJar()
+                .with("demo", "--port-offset=" + offset).with(options);
         log = directory.resolve("demo.log");
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true)
+        ProcessBuilder builder = command.builder().directory(directory.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().put("KADMOS_HTTP_REQUESTDEADLINE", "20s");
         long began = System.nanoTime();
@@ -72,10 +67,8 @@ final class DemoProcess implements AutoCloseable {
 
     /** The start time, and the heap that is in use after a full collection. */
     String cost() throws IOException, InterruptedException {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Process histogram = new ProcessBuilder(jcmd, Long.toString(process.pid()), "GC.class_histogram").start();
-        String total = new String(histogram.getInputStream().readAllBytes(), UTF_8).strip();
-        assertThat(histogram.waitFor()).as(total).isZero();
+        String total = JavaCommand.tool("jcmd").with(Long.toString(process.pid()), "GC.class_histogram").run()
+                .succeeded().strip();
         return "ready after " + startCost + "; live heap "
                 + (Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) >> 20) + " MiB";
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.Tool;
 
 /**
@@ -49,8 +49,8 @@ final class KubeletDouble implements AutoCloseable {
         Path client = Files.createDirectories(directory.resolve("bin")).resolve("kadmos");
         Files.writeString(client, """
                 #!/bin/sh
-                exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m -jar '%s' "$@"
-                """.formatted(Path.of(System.getProperty("java.home"), "bin", "java"), ProcessNode.jar()));
+                exec %s "$@"
+                """.formatted(JavaCommand.kadmos().quoted()));
         Files.setPosixFilePermissions(client, PosixFilePermissions.fromString("rwx------"));
         loop = thread.scheduleWithFixedDelay(this::synchronize, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }

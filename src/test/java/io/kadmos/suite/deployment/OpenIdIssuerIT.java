@@ -19,6 +19,7 @@ import org.springframework.util.FileSystemUtils;
 
 import io.kadmos.format.Json;
 import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Tool;
@@ -120,9 +121,7 @@ final class OpenIdIssuerIT {
     }
 
     private static String kadmos(String command, ProcessNode node) {
-        return "'%s/bin/java' -XX:TieredStopAtLevel=1 -jar '%s' %s --url http://%s"
-                .formatted(System.getProperty("java.home"), ProcessNode.jar().toAbsolutePath(), command,
-                        node.address());
+        return JavaCommand.kadmos().quoted() + " " + command + " --url http://" + node.address();
     }
 
     private String run(String script) throws Exception {

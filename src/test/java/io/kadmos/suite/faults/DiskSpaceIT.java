@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.platform.rocksdb.TestVolume;
 import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 
@@ -171,8 +172,7 @@ final class DiskSpaceIT {
 
     /** The exit code and the output of {@code kadmos status}. */
     private static String status(ProcessNode node) throws Exception {
-        Process command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar", ProcessNode.jar().toString(), "status", "--url", "http://" + node.address()).start();
+        Process command = JavaCommand.kadmos("status", "--url", "http://" + node.address()).builder().start();
         String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return command.waitFor() + " " + output;
     }

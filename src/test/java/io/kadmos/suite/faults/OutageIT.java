@@ -20,14 +20,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.suite.installation.CommandLineIT;
 import io.kadmos.testing.Command;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 
 /**
  * Takes a cluster through its outages, reads what it reports, and follows the advice of {@code kadmos status}.
- * {@link CommandLineIT} follows the advice that moves data.
+ * {@code CommandLineIT} follows the advice that moves data.
  */
 @Tag("long")
 final class OutageIT {

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Script;
@@ -152,7 +152,6 @@ final class ArchiveIT {
     }
 
     private static Script start(String script) throws IOException {
-        return Script.start(directory, Map.of("JAR", ProcessNode.jar().toString(), "JAVA_HOME",
-                System.getProperty("java.home"), "JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1"), PRELUDE + script);
+        return Script.start(directory, JavaCommand.launcherEnvironment(), PRELUDE + script);
     }
 }

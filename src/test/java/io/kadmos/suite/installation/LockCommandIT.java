@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.Command;
 import io.kadmos.testing.FaultyProxy;
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Tool;
@@ -260,7 +261,7 @@ final class LockCommandIT {
         Path err = Files.createTempFile(directory, "lock", ".err");
         ProcessBuilder builder = new ProcessBuilder(concat(List.of("setsid", "env", "--default-signal"), line))
                 .directory(directory.toFile()).redirectOutput(out.toFile()).redirectError(err.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_HOME", JavaCommand.home());
         commands.add(new Command(builder.start(), out, err));
         return commands.getLast();
     }

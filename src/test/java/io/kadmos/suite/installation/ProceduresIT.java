@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +21,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ManualStep;
-import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Script;
 
 /**
@@ -53,10 +54,10 @@ final class ProceduresIT {
             }
         }
 
+        Map<String, String> environment = new HashMap<>(JavaCommand.launcherEnvironment());
+        environment.put("SCRIPTS", Path.of("src/test/procedures").toAbsolutePath().toString());
         // The nodes end with their PID namespace.
-        String output = Script.start(directory, Map.of("JAR", ProcessNode.jar().toString(), "JAVA_HOME",
-                System.getProperty("java.home"), "JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1", "SCRIPTS",
-                Path.of("src/test/procedures").toAbsolutePath().toString()),
+        String output = Script.start(directory, environment,
                 "chmod 755 .; unshare --mount --net --pid --mount-proc --kill-child bash \"$SCRIPTS/procedures.sh\"")
                 .succeed(Duration.ofMinutes(30));
 

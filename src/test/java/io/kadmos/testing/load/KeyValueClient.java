@@ -26,7 +26,7 @@ import io.kadmos.simulation.checkers.Attempt.Outcome;
  * Makes single attempts through gateways and records each outcome. The outcome of a write is unknown if the response
  * says so, or if the connection fails after it was established.
  */
-final class KeyValueClient implements AutoCloseable {
+public final class KeyValueClient implements AutoCloseable {
 
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -43,7 +43,7 @@ final class KeyValueClient implements AutoCloseable {
 
     /** The HTTP port of a node. */
     @FunctionalInterface
-    interface Gateway {
+    public interface Gateway {
 
         HttpRequest.Builder request(String path);
     }

@@ -10,7 +10,7 @@ import io.kadmos.simulation.checkers.LinearizabilityChecker;
 import io.kadmos.simulation.checkers.LinearizabilityChecker.Verdict;
 
 /** Records all client attempts by key, as input for the simulation's linearizability checker. Thread-safe. */
-final class ObservedHistory {
+public final class ObservedHistory {
 
     private final Map<String, List<Attempt>> byKey = new TreeMap<>();
     private int begun;
@@ -25,12 +25,12 @@ final class ObservedHistory {
     }
 
     /** The number of completed attempts. */
-    synchronized int size() {
+    public synchronized int size() {
         return byKey.values().stream().mapToInt(List::size).sum();
     }
 
     /** The number of completed attempts on a key. */
-    synchronized int size(String key) {
+    public synchronized int size(String key) {
         return byKey.getOrDefault(key, List.of()).size();
     }
 
@@ -39,7 +39,7 @@ final class ObservedHistory {
     }
 
     /** Describes every key whose history is not linearizable, with the reason and the attempts. */
-    synchronized List<String> violations() {
+    public synchronized List<String> violations() {
         LinearizabilityChecker checker = new LinearizabilityChecker();
         List<String> violations = new ArrayList<>();
         byKey.forEach((key, attempts) -> {
