@@ -81,6 +81,10 @@
         <mockito.arguments>-XX:+EnableDynamicAgentLoading -Dnet.bytebuddy.experimental=true</mockito.arguments>
         <!-- Tests that need more than a JDK, or minutes: the profile "long" runs them. -->
         <excludedGroups>long</excludedGroups>
+        <!-- A property, so that .ci/run can select a suite. -->
+        <failsafe.includes>**/*IT.java</failsafe.includes>
+        <!-- Only the long simulations run long enough to benefit from the C2 compiler. -->
+        <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
         <!-- Tests provoke errors on purpose, so the nodes' logs go to target/*-reports instead of the console. -->
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <!-- Tools that instrument the tests (a coverage agent) put their argument here. -->
@@ -396,7 +400,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <argLine>@{argLine} ${heap.arguments} ${mockito.arguments} ${native.arguments}</argLine>
+                    <argLine>@{argLine} ${heap.arguments} ${unit.compiler} ${mockito.arguments} ${native.arguments}</argLine>
                     <includes>
                         <include>**/*Test.java</include>
                     </includes>
@@ -416,9 +420,6 @@
                 <configuration>
                     <!-- The test JVM does too little work to benefit from the C2 compiler. -->
                     <argLine>@{argLine} ${heap.arguments} -XX:TieredStopAtLevel=1 ${mockito.arguments} ${native.arguments}</argLine>
-                    <includes>
-                        <include>**/*IT.java</include>
-                    </includes>
                     <properties>
                         <!--
                           These tests spend a quarter of their time waiting for processes, so three run at a time.
@@ -966,6 +967,7 @@
             <id>long</id>
             <properties>
                 <groups>long</groups>
+                <unit.compiler/>
                 <excludedGroups/>
                 <!-- Otherwise the shade plugin would merge the libraries into the shaded jar of an earlier build. -->
                 <maven.jar.forceCreation>true</maven.jar.forceCreation>
@@ -1039,6 +1041,7 @@
                 </property>
             </activation>
             <properties>
+                <unit.compiler/>
                 <excludedGroups/>
                 <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
             </properties>

@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [lint readme client-api, verify benchmarks, long-unit, long-integration, extended]
+        stages: [gate, clients, installation, deployment, console, faults, extended]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
