@@ -26,6 +26,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,7 @@ final class AuthenticatorTest {
     }
 
     @Test
+    @Tag("long")
     void usesNoAddressAndNoKeyFromAToken() throws IOException {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);
@@ -101,6 +103,7 @@ final class AuthenticatorTest {
     }
 
     @Test
+    @Tag("long")
     void keepsKnownKeysThroughAnOutageAndAReloadAndThenFollowsARotation() {
         TestIssuer rotated = new TestIssuer("two");
         assertThat(check(issuer.sign(claims()))).isEqualTo("valid");
@@ -117,6 +120,7 @@ final class AuthenticatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"keys\":[]}", "{\"keys\":[{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"AQAB\"}]}"})
+    @Tag("long")
     void anIssuerCanWithdrawItsLastUsableKey(String keys) throws ParseException {
         assertThat(check(issuer.sign(claims()))).isEqualTo("valid");
         published = Optional.of(JWKSet.parse(keys));

@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tests which pods may connect to the chart's nodes, and which secrets the nodes receive. */
 @NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
+@Tag("long")
 final class ChartAccessTest {
 
     private static final Map<String, ?> DEFAULTS = Map.of();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Jobs that the chart renders. {@code ControlPlaneIT} runs them. */
 @NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
+@Tag("long")
 final class ChartJobsTest {
 
     private static final Map<String, ?> BACKUP = Map.of("backup.enabled", true);
@@ -114,7 +115,6 @@ final class ChartJobsTest {
 
     /** The first attempt fails, as it does before the nodes have a new token. */
     @Test
-    @Tag("long")
     void aJobRetriesItsBackupButCompletesOnlyOne() throws Exception {
         Path client = Files.writeString(directory.resolve("kadmos"), """
                 #!/bin/sh

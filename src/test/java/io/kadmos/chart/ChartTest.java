@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.springframework.boot.convert.DurationStyle;
 
 /** Tests the objects that the chart renders by default, and the invariants that hold for all values. */
 @NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
+@Tag("long")
 final class ChartTest {
 
     private static final Map<String, ?> DEFAULTS = Map.of();

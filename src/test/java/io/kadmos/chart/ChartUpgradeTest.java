@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Upgrades from released charts. {@code helm upgrade --reuse-values} replaces the chart's {@code values.yaml} with the
  * values of the installed release, so every value that was added later is missing.
  */
+@Tag("long")
 final class ChartUpgradeTest {
 
     private static final Path VALUES = Path.of("src", "test", "resources", "chart");

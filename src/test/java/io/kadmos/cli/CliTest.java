@@ -127,6 +127,7 @@ final class CliTest {
 
     /** The socket reserves a port without listening on it. */
     @Test
+    @Tag("long")
     void aRefusedFirstConnectionIsRetriedOnlyOnRequest() throws IOException {
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

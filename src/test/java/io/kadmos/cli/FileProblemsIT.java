@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
 
 /** Revokes access with the steps in docs/security.md, and reads what {@code kadmos status} says about the files. */
+@Tag("long")
 final class FileProblemsIT {
 
     private static final Duration RELOAD = Duration.ofSeconds(60);
@@ -48,8 +50,7 @@ final class FileProblemsIT {
         write(FILE);
         policies = Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: 'http://me:secret@kv.example/kv/bazel/', cache-size: 1GB}]");
-        node = RunningGateway.start("--kadmos.http.auth.mode=token", tokens, "--kadmos.policies.file=" + policies,
-                "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start("--kadmos.http.auth.mode=token", tokens, "--kadmos.policies.file=" + policies);
     }
 
     @Test

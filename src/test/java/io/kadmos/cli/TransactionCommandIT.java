@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import io.kadmos.testing.FaultyProxy;
 import io.kadmos.testing.FaultyProxy.Exchange;
 
 /** Runs {@code kadmos txn} against one node. */
+@Tag("long")
 final class TransactionCommandIT {
 
     private static RunningGateway gateway;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import io.kadmos.testing.FaultyProxy.Script;
 /** The Java client against one node, through a proxy that causes one chosen fault. The client's clock can jump. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("long")
 abstract class ClientScenario {
 
     static final Duration TIMEOUT = Duration.ofMinutes(1);

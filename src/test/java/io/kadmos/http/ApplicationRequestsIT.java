@@ -23,7 +23,7 @@ final class ApplicationRequestsIT {
 
     @BeforeAll
     static void start() {
-        node = RunningGateway.start("--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start();
     }
 
     @AfterAll

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +135,7 @@ final class BackupIT {
     }
 
     @Test
+    @Tag("long")
     void oneImportAtATime() throws InterruptedException {
         byte[] unfinished = "POST /cluster/import HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n"
                 .getBytes(US_ASCII);
@@ -147,9 +149,9 @@ final class BackupIT {
     /** Keeps an incomplete import open for a while. Retries if another import is already running. */
     private static void hold(byte[] unfinished) {
         try {
-            String reply = gateway.raw(unfinished, Duration.ofSeconds(3));
+            String reply = gateway.rawIncomplete(unfinished, Duration.ofSeconds(3));
             while (reply.contains("another import")) {
-                reply = gateway.raw(unfinished, Duration.ofSeconds(3));
+                reply = gateway.rawIncomplete(unfinished, Duration.ofSeconds(3));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -269,6 +270,7 @@ final class BatchIT {
     }
 
     @Test
+    @Tag("long")
     void everyLineButTheFirstCountsAgainstTheRateLimit() {
         try (RunningGateway limited = RunningGateway.start("--kadmos.http.rate-limit=1")) {
             List<String> results = limited.send("POST", "/kv/", "{\"get\":\"k\"}\n".repeat(100),

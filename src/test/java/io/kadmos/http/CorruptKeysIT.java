@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import io.kadmos.platform.rocksdb.StoredRows;
 
 /** Tests the responses of one node on which a row, a separate value and a chunk are corrupt. */
 @SuppressWarnings("NullAway.Init")
+@Tag("long")
 final class CorruptKeysIT {
 
     private static final String REMEDY = "POST /cluster/damaged";

@@ -11,12 +11,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that metrics count a rejected request exactly once, however early it is rejected, and never under a label value
  * that the client chose.
  */
+@Tag("long")
 final class CountedRequestsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -114,7 +116,7 @@ final class CountedRequestsIT {
     }
 
     private static String raw(String request) throws IOException {
-        return gateway.raw(request.getBytes(StandardCharsets.US_ASCII), SILENCE);
+        return gateway.rawIncomplete(request.getBytes(StandardCharsets.US_ASCII), SILENCE);
     }
 
     /** Sends a request as a new client. */

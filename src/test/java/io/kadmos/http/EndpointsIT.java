@@ -103,8 +103,7 @@ final class EndpointsIT {
 
     @BeforeAll
     static void start() {
-        node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.ALL, "alone", AUDIT::add),
-                "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.ALL, "alone", AUDIT::add));
         node.put("/kv/lock", "{\"ID\":\"bob\"}");
         node.put("/cluster/policies", "policies: [{prefix: kept/}]"); // so that a reset is refused, and takes no time
     }

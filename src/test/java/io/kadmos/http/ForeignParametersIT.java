@@ -18,7 +18,7 @@ final class ForeignParametersIT {
 
     @BeforeAll
     static void start() {
-        node = RunningGateway.start("--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start();
     }
 
     @ParameterizedTest

@@ -29,7 +29,7 @@ final class GuardedTransactionIT {
     static void start(@TempDir Path directory) throws IOException {
         Path policies = Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: kept/, history: {prefix: history/, keep: 90d}}]");
-        node = RunningGateway.start("--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start("--kadmos.policies.file=" + policies);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -209,6 +210,7 @@ final class KeyValueIT {
     }
 
     @Test
+    @Tag("long")
     void expiresAValueAfterItsTtl() {
         HttpResponse<String> put = gateway.put("/kv/expiring?ttl=150ms", "x");
         assertThat(Instant.parse(header(put, "Kadmos-Expires-At"))).isAfter(Instant.now().minusSeconds(5));

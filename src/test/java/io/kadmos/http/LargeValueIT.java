@@ -57,8 +57,7 @@ final class LargeValueIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=" + LIMIT,
-                "--kadmos.http.request-deadline=20s");
+        gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=" + LIMIT);
     }
 
     @AfterEach
@@ -114,7 +113,7 @@ final class LargeValueIT {
 
     @Test
     void aLengthThatExceedsTheFreeAndReclaimableSpaceGets507() {
-        try (RunningGateway empty = RunningGateway.start("--kadmos.http.request-deadline=20s")) {
+        try (RunningGateway empty = RunningGateway.start()) {
             LargeValues nearlyFull = new LargeValues(empty.bean(Node.class), empty.bean(NodeCalls.class),
                     empty.bean(ValueLimit.class), new ChunkBudget(2),
                     () -> MIB);

@@ -198,7 +198,7 @@ final class MalformedRequestIT {
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] mutated = valid.clone();
             mutated[random.nextInt(mutated.length)] = (byte) random.nextInt(256);
-            assertThat(gateway.raw(mutated, Duration.ofMillis(100))).as("seed %d, request %d", seed, i)
+            assertThat(gateway.rawIncomplete(mutated, Duration.ofMillis(100))).as("seed %d, request %d", seed, i)
                     .doesNotStartWith("HTTP/1.1 500").doesNotContain("Exception");
         }
         assertThat(gateway.get("/cluster").statusCode()).isEqualTo(200);

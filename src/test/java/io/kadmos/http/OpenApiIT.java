@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
@@ -32,6 +33,7 @@ import io.kadmos.http.OpenApiDocument.Operation;
  * Tests that the OpenAPI document matches the node: every served route is documented, every documented response is
  * returned by some node, and every returned response is documented.
  */
+@Tag("long")
 final class OpenApiIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

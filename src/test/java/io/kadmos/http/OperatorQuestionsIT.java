@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -23,6 +24,7 @@ import io.kadmos.service.policy.PolicyEnforcer;
 /** Tests that the log and the metrics show why requests fail, who sends them, and when the last backup was. */
 @Isolated("reads the log, which every start of Spring resets")
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 final class OperatorQuestionsIT {
 
     private static final String SHOP = "Authorization: Bearer the-token-of-shop";
@@ -38,7 +40,7 @@ final class OperatorQuestionsIT {
         tokens = TokenFile.create();
         tokens.write(TokenFile.token("shop", "s/", "read, write") + TokenFile.token("bulk", "s/", "read"));
         gateway = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.max-followers=1",
-                "--kadmos.http.auth.tokens-file=" + tokens.path(), "--kadmos.http.request-deadline=20s",
+                "--kadmos.http.auth.tokens-file=" + tokens.path(),
                 "--logging.level.io.kadmos.http.Requests=info");
         gateway.bean(PolicyEnforcer.class).replace(Policies.parse("policies: [{prefix: s/full/, quota: 1KB}]"), 0);
     }

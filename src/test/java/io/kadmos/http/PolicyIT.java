@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.value.ContentTypes;
 
 /** Tests that the policies hold on every route of a node. */
+@Tag("long")
 final class PolicyIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -51,7 +53,7 @@ final class PolicyIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         file = Files.writeString(directory.resolve("policies.yaml"), "\uFEFF" + POLICIES);
-        node = RunningGateway.start("--kadmos.policies.file=" + file, "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start("--kadmos.policies.file=" + file);
         await().atMost(TIMEOUT).until(() -> usage("small/") >= 0);
     }
 

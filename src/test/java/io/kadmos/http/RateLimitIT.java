@@ -8,8 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class RateLimitIT {
 
     private static RunningGateway gateway;
@@ -18,7 +20,7 @@ final class RateLimitIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start("--kadmos.http.rate-limit=1", "--kadmos.http.request-deadline=20s");
+        gateway = RunningGateway.start("--kadmos.http.rate-limit=1");
     }
 
     @AfterAll

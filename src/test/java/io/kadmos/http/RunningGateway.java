@@ -39,11 +39,12 @@ import io.kadmos.testing.FreePorts;
 
 /**
  * A single-node cluster in this process, with free ports and in-memory storage, and an HTTP client for it. The client
- * validates the responses of the API against the OpenAPI document.
+ * validates the responses of the API against the OpenAPI document. The request deadline is long, so that a busy machine
+ * fails no request.
  */
 public final class RunningGateway implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ConfigurableApplicationContext context;
     private final HttpClient client = HttpClient.newHttpClient();
@@ -82,7 +83,8 @@ public final class RunningGateway implements AutoCloseable {
         Map<String, String> arguments = new LinkedHashMap<>();
         Stream.concat(Stream.of("--server.port=0", "--management.server.port=0",
                 "--kadmos.peer.port=" + FreePorts.draw(), "--kadmos.peer.bind-host=127.0.0.1",
-                "--kadmos.storage.engine=memory", "--kadmos.node.name=alone", "--kadmos.node.stop-delay=0s"),
+                "--kadmos.storage.engine=memory", "--kadmos.node.name=alone", "--kadmos.node.stop-delay=0s",
+                "--kadmos.http.request-deadline=20s"),
                 Stream.of(settings))
                 .forEach(each -> arguments.put(each.substring(0, each.indexOf('=')), each));
         return new RunningGateway(new SpringApplicationBuilder(Kadmos.class).initializers(beans)
@@ -154,23 +156,33 @@ public final class RunningGateway implements AutoCloseable {
         return context.getBean(EventFeed.class);
     }
 
-    /** Sends raw bytes, and reads until the server closes the connection or is idle for {@code silence}. */
+    /** Sends raw bytes, and reads the response until the server closes the connection or is idle for {@code silence}. */
     public String raw(byte[] request, Duration silence) throws IOException {
         return raw("local.server.port", request, silence);
     }
 
     /** Like {@link #raw(byte[], Duration)}, on the given port of the node. */
     String raw(String port, byte[] request, Duration silence) throws IOException {
+        return raw(port, request, TIMEOUT, silence);
+    }
+
+    private String raw(String port, byte[] request, Duration firstByte, Duration silence) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(port))) {
-            socket.setSoTimeout((int) silence.toMillis());
+            socket.setSoTimeout((int) firstByte.toMillis());
             socket.getOutputStream().write(request);
             StringBuilder reply = new StringBuilder();
             byte[] buffer = new byte[8192];
             for (int read = read(socket, buffer); read > 0; read = read(socket, buffer)) {
                 reply.append(new String(buffer, 0, read, StandardCharsets.ISO_8859_1));
+                socket.setSoTimeout((int) silence.toMillis());
             }
             return reply.toString();
         }
+    }
+
+    /** Like {@link #raw(byte[], Duration)}, for a request that may get no response. */
+    String rawIncomplete(byte[] request, Duration silence) throws IOException {
+        return raw("local.server.port", request, silence, silence);
     }
 
     /** The paths that this project's controllers are mapped to. */

@@ -48,8 +48,7 @@ final class SardineIT {
     static void start() throws IOException {
         Path tokens = Files.writeString(directory.resolve("tokens.yaml"),
                 "tokens:\n" + TokenFile.token("team", "team", "read, write, delete"));
-        node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
-                "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens);
         root = "http://127.0.0.1:" + node.port("local.server.port") + "/dav";
     }
 

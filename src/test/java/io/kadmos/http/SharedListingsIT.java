@@ -38,7 +38,7 @@ final class SharedListingsIT {
         Path tokens = Files.writeString(directory.resolve("tokens.yaml"), "tokens:\n"
                 + TokenFile.token("greedy", "a/", "read, write") + TokenFile.token("other", "b/", "read"));
         try (RunningGateway node = RunningGateway.start("--kadmos.http.auth.mode=token",
-                "--kadmos.http.auth.tokens-file=" + tokens, "--kadmos.http.request-deadline=20s",
+                "--kadmos.http.auth.tokens-file=" + tokens,
                 "--server.tomcat.connection-timeout=5m")) {
             node.send("POST", "/kv/",
                     IntStream.range(0, 1_000).mapToObj("{\"put\":\"a/%d\",\"text\":\"\"}\n"::formatted)

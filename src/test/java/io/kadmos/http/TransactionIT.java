@@ -52,7 +52,7 @@ final class TransactionIT {
                 """);
         node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.WRITES, "alone", AUDIT::add),
                 "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
-                "--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
+                "--kadmos.policies.file=" + policies);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> node.get("/cluster/usage", ADMIN).body().contains("\"keys\""));
     }

@@ -26,8 +26,7 @@ final class WebDavDialectsIT {
     static void start(@TempDir Path directory) throws IOException {
         Path tokens = Files.writeString(directory.resolve("tokens.yaml"), "anonymous: {read: [t/public]}\ntokens:\n"
                 + TokenFile.token("team", "t/", "read, write, delete") + TokenFile.token("other", "other/", "write"));
-        node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
-                "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens);
         node.put("/kv/t/public", "1", TEAM);
         node.put("/kv/other/a", "1", "Authorization: Bearer the-token-of-other");
     }

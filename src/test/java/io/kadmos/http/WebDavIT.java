@@ -44,7 +44,7 @@ final class WebDavIT {
                 "policies: [{prefix: once/, write-once: true}, {prefix: to/once/, write-once: true},"
                         + " {prefix: quota/, quota: 10KB}, {prefix: three/, quota: 3MB}]");
         node = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
-                "--kadmos.policies.file=" + policies, "--kadmos.http.request-deadline=20s");
+                "--kadmos.policies.file=" + policies);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> node.bean(ClusterService.class).usage().prefixes().containsKey("quota/"));
     }

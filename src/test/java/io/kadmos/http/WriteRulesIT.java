@@ -21,6 +21,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ import io.kadmos.service.value.Representation;
  * in a transaction, apart from the differences that {@code docs/reference/http.md} lists. Each TTL is a different
  * number of hours, so an expiry shows where it came from.
  */
+@Tag("long")
 final class WriteRulesIT {
 
     private static final String POLICIES = """
@@ -104,7 +106,7 @@ final class WriteRulesIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("policies.yaml"), POLICIES);
-        node = RunningGateway.start("--kadmos.policies.file=" + file, "--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start("--kadmos.policies.file=" + file);
         store = node.bean(KeyOperations.class);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> node.bean(ClusterService.class).usage().prefixes().containsKey("full/"));

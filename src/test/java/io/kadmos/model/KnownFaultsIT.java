@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ import io.kadmos.model.Request.Text;
 import io.kadmos.model.Step.Fault;
 
 /** Sequences that once broke a rule of the model, and that depend on an exact order of calls or on the clock. */
+@Tag("long")
 final class KnownFaultsIT {
 
     private static final int LARGE = Generator.SMALL + 1;

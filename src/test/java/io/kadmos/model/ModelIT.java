@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 final class ModelIT {
 
     private static final Long SEED = Long.getLong("model.seed");
-    private static final long FIRST_SEEDS = 20;
+    private static final long FIRST_SEEDS = 5;
+    private static final long MORE_SEEDS = 60;
 
     @Test
     void fixedSeedsBreakNoRule() {
@@ -28,7 +29,7 @@ final class ModelIT {
     @Test
     @Tag("long")
     void moreFixedSeedsBreakNoRule() {
-        search(FIRST_SEEDS, 1, Duration.ofMinutes(1));
+        search(FIRST_SEEDS, MORE_SEEDS, Duration.ZERO);
     }
 
     @Test

@@ -97,7 +97,7 @@ final class ModelNode implements AutoCloseable {
         }, Thread::startVirtualThread);
         try {
             gateway = RunningGateway.startWith(this::instrument, "--kadmos.http.auth.mode=token",
-                    "--kadmos.http.auth.tokens-file=" + tokens.path(), "--kadmos.http.request-deadline=20s",
+                    "--kadmos.http.auth.tokens-file=" + tokens.path(),
                     "--kadmos.storage.reclaim-after=1m", "--kadmos.storage.cache-reserve=0%");
         } finally {
             started.complete(true);

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("seeds")
+@Tag("long")
 class DeterminismTest {
 
     @Test
@@ -19,7 +20,6 @@ class DeterminismTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8})
     void oneSeedTwiceIsTheSameRun(long seed) {
         SeedRuns.silenceNodes();
@@ -27,7 +27,6 @@ class DeterminismTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @ValueSource(longs = {2, 3})
     void twoSeedsAreTwoRuns(long seed) {
         SeedRuns.silenceNodes();

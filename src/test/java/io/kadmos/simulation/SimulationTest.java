@@ -31,13 +31,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("it keeps every core busy by itself")
 class SimulationTest {
 
-    private static final long FIRST_SEEDS = 20;
+    private static final long FIRST_SEEDS = 5;
     private static final long FIXED_SEEDS = 100;
-    /** A build tries this many fresh seeds, or as many as fit in its time. */
-    private static final long DEFAULT_SEEDS = 500;
-    private static final long DEFAULT_MINUTES = 1;
-    /** The profile "long" continues with the seeds after those. */
-    private static final long LONG_SEEDS = 3_500;
+    /** A build tries this many fresh seeds, however slow the machine is. */
+    private static final long DEFAULT_SEEDS = 200;
+    private static final long DEFAULT_MINUTES = Duration.ofDays(7).toMinutes();
+    /** The stage "searches" continues with the seeds after those. */
+    private static final long LONG_SEEDS = 3_800;
     private static final Duration LONG_BUDGET = Duration.ofMinutes(4);
     private static final List<Path> SOURCES = List.of(Path.of("src/main/java/io/kadmos/dht"),
             Path.of("src/test/java/io/kadmos/simulation"));

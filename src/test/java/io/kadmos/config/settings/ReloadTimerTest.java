@@ -24,11 +24,11 @@ final class ReloadTimerTest {
         Reloaded<String, String> stuck = watch(text -> text.equals("first") ? text : hanging.join());
         watch(Function.identity());
         file = "second";
-        await().untilAsserted(() -> assertThat(stuck.error().orElse("")).startsWith("a reload has not finished"));
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(stuck.error().orElse("")).startsWith("a reload has not finished"));
         file = "third";
-        await().until(() -> changes.contains("third"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> changes.contains("third"));
         hanging.complete("late");
-        await().until(() -> changes.contains("late") && stuck.error().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> changes.contains("late") && stuck.error().isEmpty());
     }
 
     @Test
@@ -40,9 +40,9 @@ final class ReloadTimerTest {
             return text;
         });
         file = "deep";
-        await().untilAsserted(() -> assertThat(files.error().orElse("")).contains("StackOverflowError"));
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(files.error().orElse("")).contains("StackOverflowError"));
         file = "second";
-        await().until(() -> changes.contains("second") && files.error().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> changes.contains("second") && files.error().isEmpty());
     }
 
     private Reloaded<String, String> watch(Function<String, String> parser) {

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +140,7 @@ final class BrowserIT {
     }
 
     @Test
+    @Tag("long")
     void keepsConnectionsAsSpringsSettingsSay() throws IOException {
         String one = "GET /kv/none HTTP/1.1\r\nHost: localhost\r\nConnection: keep-alive\r\n\r\n";
         long began = System.nanoTime();
@@ -152,6 +154,7 @@ final class BrowserIT {
 
     /** The configured timeout is longer than the default of 10 seconds. */
     @Test
+    @Tag("long")
     void usesSpringsTimeoutForRequestHeaders() throws IOException {
         long began = System.nanoTime();
         gateway.raw("GET /kv/none HTTP/1.1\r\nHost: loc".getBytes(StandardCharsets.US_ASCII), TIMEOUT);

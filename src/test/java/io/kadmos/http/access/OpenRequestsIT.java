@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
 
 /** Tests what a revocation, an expiry and a shutdown do to requests that are still open. */
+@Tag("long")
 final class OpenRequestsIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -48,7 +50,7 @@ final class OpenRequestsIT {
 
     private static RunningGateway start(AuditLog log) {
         return RunningGateway.startWith(AuditLog.class, log, "--kadmos.http.auth.mode=token",
-                "--kadmos.http.auth.tokens-file=" + TOKENS.path(), "--kadmos.http.request-deadline=20s",
+                "--kadmos.http.auth.tokens-file=" + TOKENS.path(),
                 "--spring.lifecycle.timeout-per-shutdown-phase=1s");
     }
 

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ final class TokenAuthorizationIT {
     }
 
     @Test
+    @Tag("long")
     void keepsTheEventStreamOfAMonitorOpen() {
         try (Stream<String> lines = gateway.lines("/cluster/events", MONITOR).body()) {
             assertThat(lines.anyMatch(":"::equals)).as("a heartbeat follows the snapshot").isTrue();
@@ -173,6 +175,7 @@ final class TokenAuthorizationIT {
     }
 
     @Test
+    @Tag("long")
     void takesANewFileAndKeepsTheOldOneIfTheNewOneIsBad() throws Exception {
         String before = Files.readString(tokensFile());
         Files.writeString(tokensFile(), before + token("late", "the-late-token", "late/", "read"));

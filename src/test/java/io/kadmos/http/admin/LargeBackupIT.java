@@ -40,7 +40,7 @@ final class LargeBackupIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=4MB", "--kadmos.http.request-deadline=20s");
+        gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=4MB");
     }
 
     @BeforeEach

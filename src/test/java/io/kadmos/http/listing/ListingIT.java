@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -111,7 +112,7 @@ final class ListingIT {
         Admission admission = gateway.bean(Admission.class);
         String target = "/kv/?prefix=users/&values=true";
         String expected = gateway.get(target).body();
-        await().until(() -> admission.bytes() == 0);
+        await().atMost(Duration.ofMinutes(1)).until(() -> admission.bytes() == 0);
         assertThat(bodiesOfAPage()).isEqualTo(4);
 
         int taken = 0;
@@ -124,7 +125,7 @@ final class ListingIT {
         } finally {
             admission.release(taken);
         }
-        await().until(() -> admission.bytes() == 0);
+        await().atMost(Duration.ofMinutes(1)).until(() -> admission.bytes() == 0);
     }
 
     private static long bodiesOfAPage() {

@@ -27,7 +27,7 @@ final class InitialKeysIT {
 
     @BeforeAll
     static void start() {
-        node = RunningGateway.start("--kadmos.http.request-deadline=20s");
+        node = RunningGateway.start();
     }
 
     @AfterAll

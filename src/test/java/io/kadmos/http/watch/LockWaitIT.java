@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import io.kadmos.service.LockTickets;
 import io.kadmos.service.store.NodeCalls;
 
 /** Tests waiting for a lock. The test sets the clock of the tickets, and plays the other gateway. */
+@Tag("long")
 final class LockWaitIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -35,8 +35,7 @@ final class PartialOutageIT {
 
     @Test
     void grantsALockToAWaiterWhoseWatchCannotStart() {
-        try (RunningGateway gateway = RunningGateway.startWith(Watches.class, (_, _, _) -> mock(WatchHandle.class),
-                "--kadmos.http.request-deadline=20s")) {
+        try (RunningGateway gateway = RunningGateway.startWith(Watches.class, (_, _, _) -> mock(WatchHandle.class))) {
             assertThat(gateway.send("LOCK", "/kv/lock?ttl=1s", "a").statusCode()).isEqualTo(200);
             assertThat(gateway.send("LOCK", "/kv/lock?ttl=1s&wait=1m", "b").statusCode()).isEqualTo(200);
         }
@@ -45,8 +44,7 @@ final class PartialOutageIT {
     @Test
     void endsTheStreamOfAPrefixButNotOfAnAvailableKey() throws IOException {
         try (RememberedChanges changes = new RememberedChanges();
-                RunningGateway gateway = RunningGateway.startWith(StalledNode.class, new StalledNode(changes),
-                        "--kadmos.http.request-deadline=20s");
+                RunningGateway gateway = RunningGateway.startWith(StalledNode.class, new StalledNode(changes));
                 EventReader key = EventReader.open(gateway.port("local.server.port"), "/kv/color?follow")) {
             key.message();
             try (EventReader prefix = EventReader.open(gateway.port("local.server.port"), "/kv/?follow")) {

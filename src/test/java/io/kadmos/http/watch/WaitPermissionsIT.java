@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
 
+@Tag("long")
 class WaitPermissionsIT {
 
     @Test

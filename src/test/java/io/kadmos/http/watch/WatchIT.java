@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -15,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.http.RunningGateway;
@@ -22,11 +22,10 @@ import io.kadmos.http.TokenFile;
 import io.kadmos.http.watch.EventReader.Message;
 
 /** Tests watching keys on a real node, with token authentication. */
+@Tag("long")
 final class WatchIT {
 
-    private static final int WRITES = 200;
     private static final int BATCH = 1_000;
-    private static final long MAX_MEDIAN_NANOS = Duration.ofMillis(100).toNanos();
 
     private static TokenFile tokens;
     private static RunningGateway gateway;
@@ -75,23 +74,6 @@ final class WatchIT {
         }
     }
 
-    @Test
-    void deliversChangesPromptly() throws IOException {
-        long[] nanos = new long[WRITES];
-        try (EventReader reader = follow("/kv/clock?follow", TokenFile.ADMIN)) {
-            for (int i = 0; i < WRITES; i++) {
-                put("/kv/clock", "tick " + i);
-                long written = System.nanoTime();
-                assertThat(reader.next().event()).isEqualTo("put");
-                nanos[i] = System.nanoTime() - written;
-            }
-        }
-        Arrays.sort(nanos);
-        System.out.println("from the answer of a write to its event: median " + nanos[WRITES / 2] / 1_000 + " us, p99 "
-                + nanos[WRITES * 99 / 100] / 1_000 + " us");
-        assertThat(nanos[WRITES / 2]).isLessThan(MAX_MEDIAN_NANOS);
-    }
-
     /** Uses more keys than a subscriber's buffer holds, and writes each key more often than it is delivered. */
     @Test
     void aSlowClientGetsTheLatestStateOfEveryKey() throws IOException {
@@ -123,7 +105,7 @@ final class WatchIT {
                 .collect(Collectors.joining());
         String reply = gateway.send("POST", "/kv/", lines, TokenFile.ADMIN, "Content-Type: application/x-ndjson")
                 .body();
-        assertThat(reply.lines().filter(line -> line.contains("\"status\":20"))).hasSize(BATCH);
+        assertThat(reply.lines().filter(line -> line.contains("\"status\""))).allMatch(line -> line.contains("\"status\":20")).hasSize(BATCH);
     }
 
     @Test

@@ -38,7 +38,7 @@ final class WriteWindowTest {
                 order.add(number);
                 return take(DEADLINE);
             }));
-            await().until(() -> window.waiting() == number + 1);
+            await().atMost(Duration.ofMinutes(1)).until(() -> window.waiting() == number + 1);
         }
         assertThat(window.run(Admission.SMALL_BYTES, () -> COMPLETED)).isEqualTo(COMPLETED);
         assertThat(order).isEmpty();

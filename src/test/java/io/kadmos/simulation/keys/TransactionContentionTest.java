@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -21,6 +22,7 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests clients that never pause and whose transactions all need the same keys (protocol.md X9). */
+@Tag("long")
 class TransactionContentionTest {
 
     private static final int NODES = 3;

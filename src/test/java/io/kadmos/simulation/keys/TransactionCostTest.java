@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -45,6 +46,7 @@ import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Tests what transactions store, whom they delay, and which nodes they need (protocol.md X2, X10, X11). */
+@Tag("long")
 class TransactionCostTest {
 
     private static final Key LOCK = Key.of("lock");

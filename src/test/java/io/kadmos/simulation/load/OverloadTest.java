@@ -36,6 +36,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("extended")
     void twentyNodesRecoverFromEveryDisturbance() {
         assertThat(OverloadScenarios.recovery(1, Capacity.OF_20, Disturbance.values())).isEqualTo(Ending.HELD);
     }

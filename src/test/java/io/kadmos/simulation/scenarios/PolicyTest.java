@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
@@ -28,6 +29,7 @@ import io.kadmos.simulation.script.Facts;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Tests usage, eviction and history (protocol.md P1 to P4). */
+@Tag("long")
 class PolicyTest {
 
     @Test

@@ -3,6 +3,7 @@ package io.kadmos.simulation.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -12,6 +13,7 @@ import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests a node that starts with the wrong cluster secret next to a running cluster (protocol.md W1). */
+@Tag("long")
 class WrongSecretTest {
 
     /** The time limit is far below the interval at which the cluster contacts its seeds. */

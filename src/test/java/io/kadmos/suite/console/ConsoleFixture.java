@@ -23,7 +23,7 @@ abstract class ConsoleFixture {
     @BeforeAll
     static void start() {
         browser = Browser.start();
-        gateway = RunningGateway.start("--server.address=127.0.0.1", "--kadmos.http.request-deadline=20s");
+        gateway = RunningGateway.start("--server.address=127.0.0.1");
     }
 
     @BeforeEach
