@@ -51,6 +51,7 @@ public final class ProcessNode {
     private int peerPort;
     private boolean hasFewSlots;
     private volatile boolean isOfThisVersion;
+    private volatile boolean isAwaitingPorts;
     private volatile @Nullable Process process;
 
     /** Creates a node without starting it. The node is named after the directory, which holds its data and log. */
@@ -146,6 +147,11 @@ public final class ProcessNode {
         return started != null && started.isAlive();
     }
 
+    /** Whether a test waits for the node, and its ports are not open yet. */
+    public boolean isStarting() {
+        return isAwaitingPorts && isRunning();
+    }
+
     /** Sends SIGKILL if the node is running. */
     public void kill() {
         if (isRunning()) {
@@ -223,6 +229,7 @@ public final class ProcessNode {
             }
             Thread.sleep(POLL_MILLIS);
             seen = readiness();
+            isAwaitingPorts = !seen.startsWith("{");
         }
     }
 

@@ -36,6 +36,7 @@ final class ScalingIT {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"))) {
             try {
                 cluster.form();
+                phase("nodes are paused", cluster, _ -> pauseEach(cluster));
                 phase("3 to 5 nodes and back", cluster, phase -> growAndShrink(phase, cluster));
                 phase("a node loses its disk", cluster, phase -> loseDisk(phase, cluster));
                 phase("a node moves to another port", cluster, phase -> move(phase, cluster));
@@ -58,6 +59,16 @@ final class ScalingIT {
         phases.add(phase);
         events.happen(phase);
         phase.end();
+    }
+
+    /** A node resumes with stale requests, datagrams and rows, and is needed for the quorum in the next pause. */
+    private static void pauseEach(ProcessCluster cluster) throws Exception {
+        for (ProcessNode node : cluster.nodes()) {
+            node.pause();
+            cluster.awaitState(node.name(), "suspect");
+            node.resume();
+            cluster.awaitState(node.name(), "active");
+        }
     }
 
     private static void growAndShrink(Phase phase, ProcessCluster cluster) throws Exception {

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -34,12 +35,15 @@ public final class Load implements AutoCloseable {
 
     private static final int CLIENTS = 4;
     private static final int LONGEST_THOUGHT_MILLIS = 40;
+    /** The full load would take most of the CPU from a JVM that starts. */
+    private static final int LONGEST_THOUGHT_DURING_START_MILLIS = 400;
     private static final int LONGEST_BACKOFF_MILLIS = 200;
     private static final int ONCE_PERCENT = 15;
     private static final int REPEATED_ONE_IN = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Supplier<List<Gateway>> gateways;
+    private final BooleanSupplier isNodeStarting;
     private final String prefix;
     private final ObservedHistory history = new ObservedHistory();
     private final Pauses pauses = new Pauses(System.nanoTime());
@@ -57,12 +61,17 @@ public final class Load implements AutoCloseable {
 
     /** Sends nothing until {@link #start}. The prefix separates this load's keys from those of other loads. */
     public Load(ProcessCluster cluster, String prefix) {
-        this(() -> gatewaysOf(cluster), prefix);
+        this(() -> gatewaysOf(cluster), () -> cluster.nodes().stream().anyMatch(ProcessNode::isStarting), prefix);
     }
 
     /** The same, through whichever gateways the supplier returns at the time of an attempt. */
     public Load(Supplier<List<Gateway>> gateways, String prefix) {
+        this(gateways, () -> false, prefix);
+    }
+
+    private Load(Supplier<List<Gateway>> gateways, BooleanSupplier isNodeStarting, String prefix) {
         this.gateways = gateways;
+        this.isNodeStarting = isNodeStarting;
         this.prefix = prefix;
         this.shared = new SharedKeys(prefix, history);
     }
@@ -73,7 +82,7 @@ public final class Load implements AutoCloseable {
             clients.add(threads.submit(() -> {
                 while (!isStopping) {
                     next(random);
-                    Thread.sleep(random.nextInt(LONGEST_THOUGHT_MILLIS));
+                    Thread.sleep(random.nextInt(isNodeStarting.getAsBoolean() ? LONGEST_THOUGHT_DURING_START_MILLIS : LONGEST_THOUGHT_MILLIS));
                 }
                 return null;
             }));

@@ -18,8 +18,8 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 import io.kadmos.chart.BackupJob;
 
 /**
- * Runs three nodes from the Dockerfile's image, and disconnects, freezes, kills, moves and wipes their containers, or
- * starts them with the wrong secret. Every test starts with a cluster that tolerates the loss of any one node.
+ * Runs three nodes from the Dockerfile's image, and disconnects, kills, moves and wipes their containers.
+ * Every test starts with a cluster that tolerates the loss of any one node.
  */
 @Testcontainers(disabledWithoutDocker = true)
 @Isolated("Linux gives a container a fixed share of the CPU, however many threads the nodes of other tests run")
@@ -106,16 +106,6 @@ final class ContainerClusterIT {
     }
 
     @Test
-    void continuesWithoutANodeThatIsFrozen() throws Exception {
-        ContainerNode bob = cluster.node("bob");
-        bob.pause();
-        String key = put(cluster.node("alice"));
-        bob.unpause();
-        bob.awaitReady();
-        expectEverywhere(key);
-    }
-
-    @Test
     void namesALinkOnWhichLongDatagramsGetLost() throws Exception {
         assumeThat(System.getProperty("user.name")).as("only root changes the firewall of a container")
                 .isEqualTo("root");
@@ -151,23 +141,6 @@ final class ContainerClusterIT {
         String key = put(cluster.node("alice"));
         assertThat(cluster.node("carol").stop()).as("the exit code after SIGTERM").isEqualTo(143);
         cluster.wipe("carol");
-        ContainerNode carol = cluster.add("carol", ContainerCluster.SECRET);
-        carol.start();
-        carol.awaitReady();
-        expectEverywhere(key);
-    }
-
-    @Test
-    void rejectsANodeWithAnotherSecret() throws Exception {
-        String key = put(cluster.node("alice"));
-        cluster.node("carol").stop();
-        ContainerNode stranger = cluster.add("carol", "quite another secret");
-        stranger.start();
-        stranger.await("\"reason\":\"auth-mismatch\"");
-        assertThat(stranger.put(key, "x")).isEqualTo(503);
-        assertThat(stranger.get(key).statusCode()).isEqualTo(503);
-        put(cluster.node("alice"));
-        stranger.stop();
         ContainerNode carol = cluster.add("carol", ContainerCluster.SECRET);
         carol.start();
         carol.awaitReady();

@@ -97,14 +97,6 @@ final class ContainerNode {
         docker().startContainerCmd(container.getContainerId()).exec();
     }
 
-    void pause() {
-        docker().pauseContainerCmd(container.getContainerId()).exec();
-    }
-
-    void unpause() {
-        docker().unpauseContainerCmd(container.getContainerId()).exec();
-    }
-
     /** Disconnects the container from the cluster network, which also removes its published ports. */
     void disconnect() {
         docker().disconnectFromNetworkCmd().withContainerId(container.getContainerId())
