@@ -65,7 +65,7 @@ final class ReleaseUpgradeIT {
                 roll(cluster, current, awaitProgress);
                 String backup = export(cluster.nodes().getFirst());
                 assertThat(backup).endsWith("\"consistent\":true}\n");
-                assertThat(storePolicies(cluster.nodes().getFirst()).body()).contains("stored-access-off");
+                await().atMost(TIMEOUT).until(() -> storePolicies(cluster.nodes().getFirst()).statusCode() == 200);
                 roll(cluster, previous, awaitProgress);
                 await("the import of a newer backup").atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
                         .until(() -> cluster.nodes().getFirst().post("/cluster/import", backup).statusCode() == 200);
@@ -76,7 +76,7 @@ final class ReleaseUpgradeIT {
             assertThat(withPolicies).contains("\"access\"");
             await("the import of a backup with policies").atMost(TIMEOUT)
                     .until(() -> cluster.nodes().getFirst().post("/cluster/import", withPolicies).statusCode() == 200);
-            optInAndRestartALoneSurvivor(cluster, current, previous);
+            restartALoneSurvivor(cluster, current);
         }
     }
 
@@ -87,9 +87,6 @@ final class ReleaseUpgradeIT {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"))) {
             ProcessNode node = cluster.addInitialMember("alone", ProcessCluster.SECRET);
 
-            previous.start(node); // it could not open the directory of a cluster that this version has bootstrapped
-            node.awaitReady();
-            node.kill();
             haltInAGuardedTransaction(node, classes);
 
             previous.start(node);
@@ -101,24 +98,13 @@ final class ReleaseUpgradeIT {
         }
     }
 
-    /** Restarts all nodes at once, which is faster than a third roll. */
-    private static void optInAndRestartALoneSurvivor(ProcessCluster cluster, Release current, Release previous)
-            throws Exception {
+    /** The previous release obeys the policies that this version has stored, and this version reads its saved copy. */
+    private static void restartALoneSurvivor(ProcessCluster cluster, Release current) throws Exception {
         ProcessNode survivor = cluster.nodes().getFirst();
+        assertThat(await().atMost(TIMEOUT).until(() -> survivor.put("once/a", "second"), status -> status < 500))
+                .isEqualTo(409);
         cluster.nodes().forEach(ProcessNode::kill);
-        for (ProcessNode node : cluster.nodes()) {
-            node.environment().put("KADMOS_STORAGE_ACCESS", "on");
-            current.start(node);
-            node.environment().remove("KADMOS_STORAGE_ACCESS");
-        }
-        survivor.awaitReady();
-        await("the opt-in").atMost(TIMEOUT).until(() -> storePolicies(survivor).statusCode() == 200);
-        await().atMost(TIMEOUT).until(() -> survivor.put("once/a", "first") < 300);
 
-        cluster.nodes().forEach(ProcessNode::kill);
-        previous.start(survivor);
-        assertThat(survivor.awaitEnd()).isNotZero();
-        assertThat(survivor.output()).contains("format 5 is unknown");
         current.start(survivor);
         survivor.await("isolated");
         assertThat(survivor.cluster("/usage").toString()).contains("write-once");
@@ -132,7 +118,7 @@ final class ReleaseUpgradeIT {
 
     /** A full backup of a cluster that stores policies. */
     private static String backupWithPolicies() {
-        try (RunningGateway node = RunningGateway.start("--kadmos.http.request-deadline=20s")) {
+        try (RunningGateway node = RunningGateway.start()) {
             assertThat(node.put("/cluster/policies", POLICIES).statusCode()).isEqualTo(200);
             node.put("/kv/once/a", "first");
             return node.get("/cluster/export").body();

@@ -1,6 +1,7 @@
 package io.kadmos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,7 +32,9 @@ import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import io.kadmos.cli.Invocation;
 import io.kadmos.http.RunningGateway;
+import io.kadmos.http.TokenFile;
 import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
@@ -68,6 +72,10 @@ final class ReleasedDataIT {
 
     static List<Path> releasesWithTransactions() throws IOException {
         return releases().stream().filter(release -> Files.exists(release.resolve(RESULT))).toList();
+    }
+
+    static List<Path> releasesWithStoredAccess() throws IOException {
+        return releases().stream().dropWhile(release -> !release.endsWith("0.7.0")).toList();
     }
 
     @ParameterizedTest
@@ -133,10 +141,7 @@ final class ReleasedDataIT {
         unzip(release.resolve("data.zip"), directory.resolve("data"));
         Instant then = Instant.parse(json.readTree(backup(release).lines().findFirst().orElseThrow()).get("startedAt")
                 .asString());
-        String[] settings = Stream.concat(SETTINGS.stream(), Stream.of("--kadmos.storage.engine=rocksdb",
-                "--kadmos.node.name=alice", "--kadmos.node.data-dir=" + directory.resolve("data"),
-                "--kadmos.storage.high-watermark=100%")).toArray(String[]::new);
-        try (RunningGateway node = RunningGateway.startWith(ShiftedClock.startingAt(then), settings)) {
+        try (RunningGateway node = RunningGateway.startWith(ShiftedClock.startingAt(then), onDisk())) {
             HttpResponse<String> retry = node.send("POST", "/txn", """
                     {"if":[{"key":"txn/a","ifNoneMatch":"*"}],"else":[{"get":"txn/a"},{"get":"txn/b"},
                       {"put":"txn/a","text":"three"},{"get":"txn/a"},{"delete":"txn/c"},{"get":"txn/c"}]}""",
@@ -151,6 +156,46 @@ final class ReleasedDataIT {
                     "Idempotency-Key: once").body()).get("results"))
                     .map(result -> result.get("status").asInt() + result.path("text").asString(""))
                     .containsExactly("200two", "204", "200one", "204", "404", "200three");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithStoredAccess")
+    void theDataDirectoryAndTheBackupKeepTokensRevocationsAndPolicies(Path release) throws Exception {
+        unzip(release.resolve("data.zip"), directory.resolve("data"));
+        TokenFile tokens = TokenFile.create();
+        String[] authentication = {"--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens.path()};
+        try (RunningGateway opened = RunningGateway.start(onDisk(authentication));
+                RunningGateway restored = RunningGateway.start(authentication)) {
+            Invocation restore = Invocation.of(Map.of("KADMOS_TOKEN", "the-token-of-admin", "KADMOS_URL",
+                    "http://127.0.0.1:" + restored.port("local.server.port")), "restore", "--tokens", "--policies",
+                    release.resolve("backup.ndjson.gz").toString());
+            assertThat(restore.exitCode()).as(restore.err()).isZero();
+
+            for (RunningGateway node : List.of(opened, restored)) {
+                String stored = "Authorization: Bearer the-token-of-stored";
+                assertThat(node.get("/kv/greeting", stored).body()).isEqualTo("hello");
+                assertThat(node.get("/kv/replaced", stored).statusCode()).isEqualTo(403);
+                assertThat(node.get("/kv/readers/a", TokenFile.READER).statusCode()).isEqualTo(401);
+                assertThat(node.put("/kv/releases/1.0", "changed", TokenFile.ADMIN).statusCode()).isEqualTo(409);
+            }
+        } finally {
+            tokens.delete();
+        }
+    }
+
+    @Test
+    void anOlderDataDirectoryStoresPoliciesOnlyAfterTheOptIn() throws Exception {
+        unzip(RELEASES.resolve("0.6.0/data.zip"), directory.resolve("data"));
+        String policies = "policies: [{prefix: releases/, write-once: true}]";
+        try (RunningGateway node = RunningGateway.start(onDisk())) {
+            assertThat(node.put("/cluster/policies", policies).body()).contains("stored-access-off");
+            assertThat(directory.resolve("data/identity")).content().contains("\nformat=4\n");
+        }
+        try (RunningGateway node = RunningGateway.start(onDisk("--kadmos.storage.access=on"))) {
+            await().atMost(Duration.ofMinutes(3)).until(() -> node.put("/cluster/policies", policies).statusCode() == 200);
+            assertThat(directory.resolve("data/identity")).content().contains("\nformat=5\n");
+            assertThat(node.put("/kv/releases/1.0", "changed").statusCode()).isEqualTo(409);
         }
     }
 
@@ -194,6 +239,13 @@ final class ReleasedDataIT {
             assertThat(List.of(node.get("before").body(), node.get("after").body(), node.get("in-file").body()))
                     .containsOnly(value);
         }
+    }
+
+    /** The settings with which a node in this process opens the unpacked data directory. */
+    private String[] onDisk(String... more) {
+        return Stream.of(SETTINGS, List.of(more), List.of("--kadmos.storage.engine=rocksdb", "--kadmos.node.name=alice",
+                "--kadmos.node.data-dir=" + directory.resolve("data"), "--kadmos.storage.high-watermark=100%"))
+                .flatMap(List::stream).toArray(String[]::new);
     }
 
     /** A node with the policies under which the release wrote its data. */
