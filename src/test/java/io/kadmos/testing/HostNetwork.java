@@ -2,7 +2,8 @@ package io.kadmos.testing;
 
 /**
  * The host's network interfaces, as a resource that test classes lock. Docker adds and removes an interface with each
- * container, which makes Chromium abort requests with {@code ERR_NETWORK_CHANGED}, even on loopback.
+ * container, which makes Chromium abort requests with {@code ERR_NETWORK_CHANGED}, even on loopback. Browsers can
+ * share the lock.
  */
 public final class HostNetwork {
 

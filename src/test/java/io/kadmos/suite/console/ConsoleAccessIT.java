@@ -10,10 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 import io.kadmos.http.RunningGateway;
@@ -22,8 +22,7 @@ import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** Tests in a real browser what the console shows to each kind of token. */
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 1)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 final class ConsoleAccessIT {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -32,8 +33,7 @@ import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** Tests the API page in a real browser, with an issuer's token that may do everything. */
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 1)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ConsoleApiIT {

@@ -12,10 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +27,7 @@ import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** Tests in a real browser that the Keys page changes only what its user has seen and meant to change. */
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 1)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 final class ConsoleEditingIT extends ConsoleFixture {
 

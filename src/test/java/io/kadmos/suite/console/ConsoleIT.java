@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,8 +42,8 @@ import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 
 /** Tests the DHT and Cluster pages in a real browser. The tests share one demo, which grows from 5 to 20 nodes. */
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 1)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
+@Order(1)
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ConsoleIT {

@@ -14,9 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +25,7 @@ import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** Tests in a real browser how the Keys page treats encoded, unreadable and invalid values, and long names. */
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 1)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 final class ConsoleValuesIT extends ConsoleFixture {
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 import io.kadmos.client.KadmosClient;
@@ -21,7 +22,7 @@ import io.kadmos.testing.ProcessCluster;
 
 /** Runs the {@code EventSource} example of docs/reference/http.md in Chromium, as it is printed. */
 @Tag("long")
-@ResourceLock(HostNetwork.LOCK)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 final class EventSourceIT {
 
     private static final String PAGE = """

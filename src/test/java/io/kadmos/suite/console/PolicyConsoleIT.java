@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 import io.kadmos.http.RunningGateway;
@@ -20,7 +21,7 @@ import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** Tests the console's usage bars and history in a real browser. */
-@ResourceLock(HostNetwork.LOCK)
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 final class PolicyConsoleIT {
 
