@@ -190,7 +190,10 @@ final class StoredAccessIT {
     private String[] settings(String... more) {
         TokenFile file = new TokenFile(directory.resolve("usual.yaml"));
         file.write(TokenFile.token("reader", "readers/", "read"));
-        return Stream.concat(Stream.of("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + file.path()), Stream.of(more)).toArray(String[]::new);
+        return Stream
+                .concat(Stream.of("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + file.path()),
+                        Stream.of(more))
+                .toArray(String[]::new);
     }
 
     private static int put(RunningGateway node, String key, String token) {

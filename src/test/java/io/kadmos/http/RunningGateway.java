@@ -156,7 +156,7 @@ public final class RunningGateway implements AutoCloseable {
         return context.getBean(EventFeed.class);
     }
 
-    /** Sends raw bytes, and reads the response until the server closes the connection or is idle for {@code silence}. */
+    /** Sends raw bytes, and reads the response until the connection is closed or is idle for {@code silence}. */
     public String raw(byte[] request, Duration silence) throws IOException {
         return raw("local.server.port", request, silence);
     }

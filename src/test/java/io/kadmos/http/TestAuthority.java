@@ -103,8 +103,11 @@ public final class TestAuthority {
     }
 
     private String keytool(String alias, String command, String... options) throws Exception {
-        List<String> line = new ArrayList<>(JavaCommand.tool("keytool").with("-J-XX:TieredStopAtLevel=1", command, "-alias", alias, "-keystore", file(alias, "p12").toString(), "-storetype",
-                "PKCS12", "-storepass", PASSWORD).words());
+        List<String> line = new ArrayList<>(JavaCommand.tool("keytool")
+                .with("-J-XX:TieredStopAtLevel=1", command, "-alias", alias, "-keystore", file(alias, "p12").toString(),
+                        "-storetype",
+                        "PKCS12", "-storepass", PASSWORD)
+                .words());
         line.addAll(List.of(options));
         Process keytool = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -91,7 +91,8 @@ final class JarIT {
 
     private Run run(String argument) throws IOException, InterruptedException {
         Process process = JavaCommand.tool("java")
-                .with("-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow").packagedJar().with(argument).builder()
+                .with("-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow").packagedJar().with(argument)
+                .builder()
                 .directory(directory.toFile()).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Run(process.waitFor(), output);

@@ -62,7 +62,8 @@ final class ManualIT {
         String arrays = ports.entrySet().stream()
                 .map(entry -> "ports" + entry.getKey() + "=(" + words(entry.getValue()) + ")\n")
                 .collect(Collectors.joining());
-        String functions = "java() { exec %s \"$@\"; }; kadmos() { %s \"$@\"; }; ".formatted(java, JavaCommand.kadmos().quoted());
+        String functions = "java() { exec %s \"$@\"; }; kadmos() { %s \"$@\"; }; ".formatted(java,
+                JavaCommand.kadmos().quoted());
         return arrays + functions + relocate("""
                 export SERVER_PORT=8080 MANAGEMENT_SERVER_PORT=9080 KADMOS_PEER_PORT=7400
                 export SERVER_ADDRESS=127.0.0.1 MANAGEMENT_SERVER_ADDRESS=127.0.0.1 KADMOS_PEER_BINDHOST=127.0.0.1

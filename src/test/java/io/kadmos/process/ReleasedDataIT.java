@@ -193,7 +193,8 @@ final class ReleasedDataIT {
             assertThat(directory.resolve("data/identity")).content().contains("\nformat=4\n");
         }
         try (RunningGateway node = RunningGateway.start(onDisk("--kadmos.storage.access=on"))) {
-            await().atMost(Duration.ofMinutes(3)).until(() -> node.put("/cluster/policies", policies).statusCode() == 200);
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() -> node.put("/cluster/policies", policies).statusCode() == 200);
             assertThat(directory.resolve("data/identity")).content().contains("\nformat=5\n");
             assertThat(node.put("/kv/releases/1.0", "changed").statusCode()).isEqualTo(409);
         }

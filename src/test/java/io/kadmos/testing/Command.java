@@ -18,7 +18,8 @@ public record Command(Process process, Path outFile, Path errFile) {
     public static Command start(Path directory, List<ProcessNode> nodes, String... arguments) throws IOException {
         Path out = Files.createTempFile(directory, "command", ".out");
         Path err = Files.createTempFile(directory, "command", ".err");
-        ProcessBuilder builder = JavaCommand.kadmos(arguments).builder().redirectOutput(out.toFile()).redirectError(err.toFile());
+        ProcessBuilder builder = JavaCommand.kadmos(arguments).builder().redirectOutput(out.toFile())
+                .redirectError(err.toFile());
         builder.environment().put("KADMOS_URL",
                 nodes.stream().map(node -> "http://" + node.address()).collect(Collectors.joining(",")));
         return new Command(builder.start(), out, err);

@@ -24,7 +24,8 @@ final class ReloadTimerTest {
         Reloaded<String, String> stuck = watch(text -> text.equals("first") ? text : hanging.join());
         watch(Function.identity());
         file = "second";
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(stuck.error().orElse("")).startsWith("a reload has not finished"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(stuck.error().orElse("")).startsWith("a reload has not finished"));
         file = "third";
         await().atMost(Duration.ofMinutes(1)).until(() -> changes.contains("third"));
         hanging.complete("late");
@@ -40,7 +41,8 @@ final class ReloadTimerTest {
             return text;
         });
         file = "deep";
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(files.error().orElse("")).contains("StackOverflowError"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(files.error().orElse("")).contains("StackOverflowError"));
         file = "second";
         await().atMost(Duration.ofMinutes(1)).until(() -> changes.contains("second") && files.error().isEmpty());
     }

@@ -105,7 +105,8 @@ final class WatchIT {
                 .collect(Collectors.joining());
         String reply = gateway.send("POST", "/kv/", lines, TokenFile.ADMIN, "Content-Type: application/x-ndjson")
                 .body();
-        assertThat(reply.lines().filter(line -> line.contains("\"status\""))).allMatch(line -> line.contains("\"status\":20")).hasSize(BATCH);
+        assertThat(reply.lines().filter(line -> line.contains("\"status\"")))
+                .allMatch(line -> line.contains("\"status\":20")).hasSize(BATCH);
     }
 
     @Test

@@ -33,7 +33,8 @@ final class PolicyConsoleIT {
     void showsUsageAndRevertsADeletedKey(@TempDir Path directory) throws IOException {
         Path policies = Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: <b>/, quota: 1MB}, {prefix: tofu/, history: {prefix: old/, keep: 1d}}]");
-        try (RunningGateway node = RunningGateway.start("--kadmos.policies.file=" + policies, "--kadmos.replication.factor=1")) {
+        try (RunningGateway node = RunningGateway.start("--kadmos.policies.file=" + policies,
+                "--kadmos.replication.factor=1")) {
             node.put("/kv/%3Cb%3E/a", "a".repeat(500_000));
             node.put("/kv/tofu/a%20&%20b", "the state");
             node.send("DELETE", "/kv/tofu/a%20&%20b", "");

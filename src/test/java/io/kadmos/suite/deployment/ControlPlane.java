@@ -60,7 +60,8 @@ final class ControlPlane implements AutoCloseable {
     /** Writes a key and a certificate that is its own authority. */
     static void selfSign(Path certificate, Path key, String names) throws IOException, InterruptedException {
         Tool.named("openssl").run("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test",
-                "-addext", "subjectAltName=" + names, "-keyout", key.toString(), "-out", certificate.toString()).succeeded();
+                "-addext", "subjectAltName=" + names, "-keyout", key.toString(), "-out", certificate.toString())
+                .succeeded();
     }
 
     void start() throws IOException {

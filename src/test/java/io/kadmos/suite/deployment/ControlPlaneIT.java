@@ -281,7 +281,8 @@ final class ControlPlaneIT {
     /** The steps of the README, while one node is down. */
     private static void replacesARevokedAdminToken(HelmRelease release, Client client, Path directory)
             throws Exception {
-        Files.writeString(Files.createDirectory(directory.resolve("second-token")).resolve("token"), client.run("admin", "token", "add", "second", "--allow=admin").succeeded().lines().toList().getLast());
+        Files.writeString(Files.createDirectory(directory.resolve("second-token")).resolve("token"),
+                client.run("admin", "token", "add", "second", "--allow=admin").succeeded().lines().toList().getLast());
         Files.copy(directory.resolve("admin-token/token"),
                 Files.createDirectory(directory.resolve("old-token")).resolve("token"));
         client.run("second", "token", "revoke", "admin").succeeded();
@@ -361,7 +362,8 @@ final class ControlPlaneIT {
                             """.formatted(plural, parts[0], parts[1])));
         }
         plane.run("kubectl", "default",
-                List.of("wait", "--for=condition=Established", "--timeout=3m", "customresourcedefinitions", "--all")).succeeded();
+                List.of("wait", "--for=condition=Established", "--timeout=3m", "customresourcedefinitions", "--all"))
+                .succeeded();
     }
 
     private static String[] names(Path directory) throws IOException {

@@ -82,7 +82,9 @@ public final class Load implements AutoCloseable {
             clients.add(threads.submit(() -> {
                 while (!isStopping) {
                     next(random);
-                    Thread.sleep(random.nextInt(isNodeStarting.getAsBoolean() ? LONGEST_THOUGHT_DURING_START_MILLIS : LONGEST_THOUGHT_MILLIS));
+                    Thread.sleep(random.nextInt(isNodeStarting.getAsBoolean()
+                            ? LONGEST_THOUGHT_DURING_START_MILLIS
+                            : LONGEST_THOUGHT_MILLIS));
                 }
                 return null;
             }));
