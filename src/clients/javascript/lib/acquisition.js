@@ -16,6 +16,8 @@ const { duration, keyPath, toBytes } = require('./values.js');
 const LONG_POLL = 5;
 /** The seconds for a request that is sent although the caller's time is over. */
 const LAST_REQUEST = 3;
+/** The seconds for another node after that request. The rest of a second is left for the release. */
+const LAST_RETRY = 0.75;
 /** The least time between two refusals without news, in case a node or a cache responds without waiting. */
 const MIN_ROUND = 0.5;
 const MAX_LATE_GRANTS = 10;
@@ -62,14 +64,15 @@ class Acquisition {
     this.key = key;
     this.ttl = ttl;
     this.end = new Deadline(wait);
-    this.limit = new Deadline(wait + LAST_REQUEST);
+    this.limit = new Deadline(wait + LAST_REQUEST + LAST_RETRY);
     this.queuesFrom = new Deadline(wait ? 0 : Infinity);
     const ID = randomUUID(); // two clients with equal bodies would both hold the lock
     /** @type {Request} */
     this.request = { method: 'LOCK', path: keyPath(key, { lease: '', ttl: duration(ttl) }), isWrite: true, signal,
       body: value === undefined ? Buffer.from(ID) : withValue(value, { ID }), accept: [423], proof: 'Kadmos-Version',
       headers: { 'Content-Type': value === undefined ? 'text/plain' : 'application/json' }, deadline: this.limit,
-      timeout: patience(ttl / 3), missingFeature: reply => isPlainLock(reply) && 'leases' };
+      timeout: Math.min(patience(ttl / 3), wait + LAST_REQUEST),
+      missingFeature: reply => isPlainLock(reply) && 'leases' };
   }
 
   /** Returns a grant with more than two thirds of its TTL left. Otherwise releases what a node may have granted. */
@@ -78,7 +81,7 @@ class Acquisition {
       await this.awaitPermit(0);
       return await this.requestUntilGranted();
     } catch (error) {
-      await this.release();
+      await this.release(Math.min(1, this.limit.remaining() + 1 - LAST_RETRY));
       if (this.isQueued && (!(error instanceof KadmosError) || error.outcomeUnknown)) {
         // A proxy may hide the disconnection from the node, which can then grant the lock until the wait is over.
         void setTimeout((LONG_POLL + 1) * 1000, undefined, { ref: false }).then(() => this.release());
@@ -117,8 +120,9 @@ class Acquisition {
   waiting({ timeout = 10, ...request }) {
     const seconds = request.permits ? Math.min(this.end.remaining(), LONG_POLL, this.cluster.retryFor / 3) : 0;
     const rest = Math.min(this.limit.remaining(), this.cluster.retryFor) - seconds;
+    const silence = Math.max(timeout, seconds + Math.min(timeout, rest / 2));
     return { ...request, wait: new Deadline(seconds), deadline: this.limit,
-      timeout: Math.max(timeout, seconds + Math.min(timeout, rest / 2)) };
+      timeout: Math.min(silence, this.end.remaining() + LAST_REQUEST) };
   }
 
   /** @param {Reply} refusal */
@@ -140,8 +144,8 @@ class Acquisition {
   }
 
   /** If this request fails too, the lock expires. */
-  async release() {
-    const { body, permits } = this.request, path = keyPath(this.key), deadline = new Deadline(1);
+  async release(seconds = 1) {
+    const { body, permits } = this.request, path = keyPath(this.key), deadline = new Deadline(seconds);
     await this.cluster.send({ method: 'UNLOCK', path, body, accept: [423], permits, deadline }).catch(() => {});
   }
 }

@@ -25,6 +25,8 @@ const { only } = require('./values.js');
  * @property {Deadline} [deadline]
  * @property {number} [retryFor]
  * @property {number} [timeout] How long a node may be silent.
+ * @property {number} [firstTimeout] How long the first attempt waits for a response to begin, unless the body is large
+ *   or the cluster is slow.
  * @property {Deadline} [wait] Until when a node may delay its response. Each attempt sends the time that is left.
  * @property {number} [maxBytes]
  * @property {boolean} [isStream] Whether the caller reads and closes a successful response.
@@ -36,12 +38,19 @@ const { only } = require('./values.js');
 const RETRY_WINDOW = 9 * 60;
 const TEMPORARY = [429, 502, 503, 504];
 const LARGE_BODY_BYTES = 1 << 20;
+const UNQUEUED_BYTES = 16 << 10;
+const FIRST_READ = 1;
+/** Longer than the default deadline of a node, which therefore reports its own failure first. */
+const FIRST_WRITE = 3;
+/** How long after a slow response no attempt is shortened, so that a slow cluster gets few extra requests. */
+const SLOW_SECONDS = 20;
 const NOT_SENT = 'the request was not sent, because no time was left or earlier calls got no response';
 const reportedUrls = new Set();
 
 /** Stays with one node until a request fails there. */
 class Cluster {
   preferred = 0;
+  slowUntil = new Deadline(0);
   /** The streams of mirrors, including those that are reconnecting. @type {Set<AbortController>} */
   streams = new Set();
   // Each kind has its own limit, so that no other request can delay a renewal.
@@ -105,6 +114,7 @@ class Call {
     this.request = request;
     this.permits = request.permits ?? cluster.calls;
     this.deadline = request.deadline ?? new Deadline(Infinity);
+    this.firstTimeout = (request.body?.length ?? 0) > UNQUEUED_BYTES ? Infinity : request.firstTimeout ?? Infinity;
   }
 
   async run() {
@@ -152,6 +162,7 @@ class Call {
   async attempt(node) {
     const { isWrite = false, accept = [], proof, missingFeature } = this.request, reply = await this.exchange(node);
     if (!reply) return undefined;
+    if (reply.delay > this.firstTimeout) this.cluster.slowUntil = new Deadline(SLOW_SECONDS);
     reply.followsUnknown = this.mayBeApplied;
     const { status } = reply, feature = missingFeature?.(reply);
     if (!TEMPORARY.includes(status)) this.permits.respondedAt = new Deadline(0);
@@ -180,9 +191,10 @@ class Call {
     const headers = { 'User-Agent': 'kadmos-javascript', ...this.request.headers,
       ...(token && { Authorization: `Bearer ${token}` }) };
     const patience = body && body.length > LARGE_BODY_BYTES ? Math.max(timeout, 60) : timeout;
+    const firstTimeout = this.failures.size === 0 && this.cluster.slowUntil.hasPassed() ? this.firstTimeout : Infinity;
     if (this.failures.size > 0) node.closeIdle();
     try {
-      return await node.exchange({ ...this.request, path: targetOf(this.request), headers },
+      return await node.exchange({ ...this.request, path: targetOf(this.request), headers, firstTimeout },
         Math.max(0.001, Math.min(patience, this.deadline.remaining())));
     } catch (error) {
       if (!(error instanceof Broken)) throw error;
@@ -213,4 +225,4 @@ function warnAboutPath(nodes) {
   warn(`The client adds /kv/KEY to ${url}. Unless a proxy needs that path, the URL must end before /kv.`);
 }
 
-module.exports = { Cluster, RETRY_WINDOW };
+module.exports = { Cluster, FIRST_READ, FIRST_WRITE, RETRY_WINDOW };

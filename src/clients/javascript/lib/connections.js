@@ -32,6 +32,8 @@ class Reply {
     this.stream = stream;
     this.status = stream.statusCode ?? 0;
     this.requestedAt = requestedAt;
+    /** The seconds until the response began. */
+    this.delay = (performance.now() - requestedAt.monotonic) / 1000;
   }
 
   /** @param {string} name */
@@ -123,16 +125,18 @@ class Node {
    * @param {Request} request
    * @param {number} timeout how long the node may be silent
    */
-  async exchange({ method, path, headers = {}, body, signal, isStream, maxBytes = Infinity }, timeout) {
+  async exchange(request, timeout) {
+    const { method, path, headers = {}, body, signal, isStream, maxBytes = Infinity, firstTimeout = timeout } = request;
     const requestedAt = new Deadline(0);
     const outgoing = this.#open({ method, path: this.root + path, signal },
       { ...headers, 'Content-Length': body?.length.toString() });
-    let wasConnected = false, isSilent = false;
+    let wasConnected = false, silence = 0;
     // The timeout of a socket can take twice as long during a TLS handshake.
-    const timer = setTimeout(() => {
-      isSilent = true;
+    const failAfter = (/** @type {number} */ seconds) => setTimeout(() => {
+      silence = seconds;
       outgoing.destroy();
-    }, Math.min(timeout * 1000, MAX_TIMER_MILLIS));
+    }, Math.min(seconds * 1000, MAX_TIMER_MILLIS));
+    let timer = failAfter(Math.min(firstTimeout, timeout));
     outgoing.on('socket', socket => {
       wasConnected = outgoing.reusedSocket;
       if (wasConnected) return;
@@ -147,6 +151,8 @@ class Node {
         outgoing.setTimeout(60_000, () => outgoing.destroy()); // an idle stream sends an ID every 20 seconds
         return reply;
       }
+      clearTimeout(timer);
+      timer = failAfter(timeout);
       const blocks = [];
       for await (const block of reply.stream) {
         blocks.push(block);
@@ -158,7 +164,7 @@ class Node {
     } catch (error) {
       outgoing.destroy();
       if (error instanceof KadmosError) throw error;
-      const cause = isSilent ? `the node was silent for ${timeout.toFixed(1)} seconds` : error;
+      const cause = silence ? `the node was silent for ${silence.toFixed(1)} seconds` : error;
       throw new Broken(cause, outgoing.socket, wasConnected);
     } finally {
       clearTimeout(timer);

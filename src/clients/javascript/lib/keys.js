@@ -3,7 +3,7 @@
 'use strict';
 
 const { randomUUID } = require('./builtins.js').crypto;
-const { RETRY_WINDOW } = require('./cluster.js');
+const { FIRST_READ, FIRST_WRITE, RETRY_WINDOW } = require('./cluster.js');
 const { Deadline, pause } = require('./deadline.js');
 const { KadmosError, TIMEOUT } = require('./errors.js');
 const { Entry, contentTypeOf, keyPath, only, prefixPath, toBytes } = require('./values.js');
@@ -15,8 +15,8 @@ const { Entry, contentTypeOf, keyPath, only, prefixPath, toBytes } = require('./
 
 /** @type {(cluster: Cluster, key: string, limits?: Partial<Request>) => Promise<Entry | undefined>} */
 async function read(cluster, key, limits) {
-  const path = keyPath(key);
-  const reply = await cluster.send({ method: 'GET', path, accept: [404], proof: 'Kadmos-Version', ...limits });
+  const reply = await cluster.send({ method: 'GET', path: keyPath(key), accept: [404], proof: 'Kadmos-Version',
+    firstTimeout: FIRST_READ, ...limits });
   if (reply.status !== 404) {
     return new Entry(key, { etag: reply.header('Kadmos-Version'), contentType: reply.header('Content-Type'),
       contentEncoding: reply.header('Content-Encoding'), expiresAt: reply.header('Kadmos-Expires-At') }, reply.body);
@@ -33,7 +33,8 @@ async function read(cluster, key, limits) {
 async function write(cluster, request) {
   const window = request.deadline ?? new Deadline(RETRY_WINDOW);
   const headers = /** @type {Json} */ ({ 'Idempotency-Key': randomUUID(), ...request.headers });
-  const reply = await cluster.send({ ...request, headers, isWrite: true, accept: [412], proof: 'Kadmos-Replicas' });
+  const reply = await cluster.send({ ...request, headers, isWrite: true, accept: [412], proof: 'Kadmos-Replicas',
+    firstTimeout: request.method === 'POST' ? Infinity : FIRST_WRITE }); // the retry of an addition can lose the sum
   if (reply.status === 412) throw reply.error(reply.followsUnknown && (!headers['If-Match'] || window.hasPassed()));
   return reply;
 }

@@ -3,7 +3,7 @@
 'use strict';
 
 const { Acquisition, LAST_REQUEST, patience, withValue } = require('./acquisition.js');
-const { RETRY_WINDOW } = require('./cluster.js');
+const { FIRST_WRITE, RETRY_WINDOW } = require('./cluster.js');
 const { Deadline, pause } = require('./deadline.js');
 const { KadmosError, LOCK_LOST, describe, hasType, invalid, warn } = require('./errors.js');
 const { pauseAfter, read, write } = require('./keys.js');
@@ -132,7 +132,8 @@ class Lease {
     const wasHeld = this.isHeld();
     this.end.abort();
     const deadline = new Deadline(Math.min(Math.max(this.after(3).remaining(), LAST_REQUEST), limit));
-    await this.send({ unlock: this.lock.lease }, deadline).catch(error => {
+    const timeouts = { firstTimeout: Math.min(patience(this.ttl / 10), FIRST_WRITE), timeout: patience(this.ttl / 2) };
+    await this.send({ unlock: this.lock.lease }, deadline, timeouts).catch(error => {
       if (wasHeld) throw error;
     });
     if (!wasHeld) throw this.end.signal.reason;

@@ -3,7 +3,7 @@
 'use strict';
 
 const { randomUUID } = require('./builtins.js').crypto;
-const { RETRY_WINDOW } = require('./cluster.js');
+const { FIRST_WRITE, RETRY_WINDOW } = require('./cluster.js');
 const { Deadline } = require('./deadline.js');
 const { CONDITION_FAILED, KadmosError, LOCK_LOST, invalid } = require('./errors.js');
 const { encodingAfter, pauseAfter } = require('./keys.js');
@@ -86,7 +86,7 @@ async function run(cluster, conditions, steps, options) {
   const window = new Deadline(RETRY_WINDOW);
   const reply = await cluster.send({ method: 'POST', path: '/txn', isWrite, accept: [412], missingFeature,
     headers: { 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() },
-    body: Buffer.from(JSON.stringify({ if: all, then: steps })) });
+    body: Buffer.from(JSON.stringify({ if: all, then: steps })), firstTimeout: FIRST_WRITE });
   const { results, failed = [] } = /** @type {{ results?: Json[], failed?: Json[] }} */ (reply.json());
   if (!results) {
     throw new KadmosError('the response has no results; the URL must lead to a node', { outcomeUnknown: isWrite });

@@ -20,6 +20,8 @@ LONG_POLL = 5
 """A request that timed out may acquire the lock later, so a waiting client repeats it this often."""
 LAST_REQUEST = 3
 """The seconds for a request that is sent although the caller's time is over."""
+LAST_RETRY = 0.75
+"""The seconds for another node after that request. The rest of a second is left for the release."""
 MIN_ROUND = 0.5
 """The least time between two refusals without news, in case a node or a cache responds without waiting."""
 MAX_LATE_GRANTS = 10
@@ -38,7 +40,7 @@ class Acquisition:
         self.cluster = cluster
         self.key = key
         self.ttl = ttl
-        self.end, self.limit = Deadline.after(wait), Deadline.after(wait + LAST_REQUEST)
+        self.end, self.limit = Deadline.after(wait), Deadline.after(wait + LAST_REQUEST + LAST_RETRY)
         self.queues_from = Deadline.after(0 if wait else math.inf)
         self.is_queued = False  # whether the latest LOCK has asked the node to wait
         self.next_round = Deadline.after(0)
@@ -48,7 +50,7 @@ class Acquisition:
         body = holder.encode() if value is None else with_value(value, ID=holder)
         path = key_path(key, lease="", ttl=duration(ttl))
         self.request = Request("LOCK", path, self.headers, body, True, [423], "Kadmos-Version", _missing_feature)
-        self.request.deadline, self.request.timeout = self.limit, patience(ttl / 3)
+        self.request.deadline, self.request.timeout = self.limit, min(patience(ttl / 3), wait + LAST_REQUEST)
         self.cancellation = self.request.cancellation
         self.permit = ExitStack()
 
@@ -87,6 +89,7 @@ class Acquisition:
         seconds = min(self.end.remaining(), LONG_POLL, self.cluster.retry_for / 3) if request.permits else 0
         rest = min(self.limit.remaining(), self.cluster.retry_for) - seconds
         timeout = max(request.timeout, seconds + min(request.timeout, rest / 2))
+        timeout = min(timeout, self.end.remaining() + LAST_REQUEST)
         return replace(request, wait=Deadline.after(seconds), deadline=self.limit, timeout=timeout)
 
     def await_next_round(self, refusal: Response) -> None:
@@ -108,16 +111,16 @@ class Acquisition:
 
     def abandon(self, cause: BaseException) -> None:
         """Releases a lock that a node may have granted."""
-        self.release()
+        self.release(min(1, self.limit.remaining() + 1 - LAST_RETRY))
         if self.is_queued and (not isinstance(cause, KadmosError) or cause.outcome_unknown):
             # A proxy may hide the disconnection from the node, which can then grant the lock until the wait is over.
             timer = threading.Timer(LONG_POLL + 1, self.release)
             timer.daemon = True
             timer.start()
 
-    def release(self) -> None:
+    def release(self, seconds: float = 1) -> None:
         request = Request("UNLOCK", key_path(self.key), body=self.request.body, accept=[423], timeout=1)
-        request.permits, request.deadline = self.request.permits, Deadline.after(1)
+        request.permits, request.deadline = self.request.permits, Deadline.after(seconds)
         try:
             self.cluster.send(request)
         except KadmosError as error:  # which must not hide the first error

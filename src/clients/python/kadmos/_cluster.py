@@ -19,6 +19,12 @@ RETRY_WINDOW = 9 * 60
 """Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive."""
 TEMPORARY = (429, 502, 503, 504)
 LARGE_BODY_BYTES = 1 << 20
+UNQUEUED_BYTES = 16 << 10
+FIRST_READ = 1
+FIRST_WRITE = 3
+"""Longer than the default deadline of a node, which therefore reports its own failure first."""
+SLOW_SECONDS = 20
+"""How long after a slow response no attempt is shortened, so that a slow cluster gets few extra requests."""
 
 
 @dataclass
@@ -40,6 +46,8 @@ class Request:
     retry_for: float | None = None
     timeout: float = 10
     """How long a node may be silent."""
+    first_timeout: float = math.inf
+    """How long the first attempt waits for a response to begin, unless the body is large or the cluster is slow."""
     wait: Deadline | None = None
     """Until when a node may delay its response. Each attempt sends the time that is left."""
     max_bytes: float = math.inf
@@ -63,6 +71,7 @@ class Cluster:
         self.token = token
         self.retry_for = retry_for
         self.preferred = 0
+        self.slow_until = Deadline.after(0)
         # Each kind has its own limit, so that no other request can delay a renewal.
         self.calls = PerProcess(Permits)
         self.acquisitions = PerProcess(Permits)
@@ -86,6 +95,7 @@ class _Call:
         self.request = request
         self.permits = request.permits or cluster.calls.get()
         self.deadline = request.deadline or Deadline.after(math.inf)
+        self.first_timeout = request.first_timeout if len(request.body) <= UNQUEUED_BYTES else math.inf
         self.may_be_applied = False
         self.failures: dict[str, str] = {}
         self.too_old: set[Node] = set()
@@ -174,14 +184,20 @@ class _Call:
         headers = {"User-Agent": "kadmos-python", "Authorization": f"Bearer {token}" if token else None}
         sent = {name: value for name, value in {**headers, **request.headers}.items() if value is not None}
         timeout = max(request.timeout, 60) if len(request.body) > LARGE_BODY_BYTES else request.timeout
+        timeout = max(0.001, min(timeout, self.deadline.remaining()))
+        is_short = not self.failures and self.cluster.slow_until.has_passed()
+        until_response = min(timeout, self.first_timeout) if is_short else timeout
         with ExitStack() as cleanup:
-            connection = node.connect(max(0.001, min(timeout, self.deadline.remaining())), is_retry=bool(self.failures))
+            connection = node.connect(until_response, is_retry=bool(self.failures))
             cleanup.callback(connection.http.close)
             socket = connection.http.sock
             request.cancellation.watch(socket)
             try:
                 response = node.exchange(connection.http, request.method, request.target(), sent, request.body)
                 cleanup.callback(response.close)
+                socket.settimeout(timeout)
+                if requested_at.plus(self.first_timeout).has_passed():
+                    self.cluster.slow_until = Deadline.after(SLOW_SECONDS)
                 response.requested_at, response.follows_unknown = requested_at, self.may_be_applied
                 if (response.length or 0) > request.max_bytes:
                     raise failure(f"the value must have at most {request.max_bytes} bytes, not {response.length}")

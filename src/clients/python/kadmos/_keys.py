@@ -8,7 +8,7 @@ import uuid
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from ._cluster import RETRY_WINDOW, Cluster, Request
+from ._cluster import FIRST_READ, FIRST_WRITE, RETRY_WINDOW, Cluster, Request
 from ._connections import Response
 from ._deadline import Deadline
 from ._errors import KadmosError, TimedOutError, failure
@@ -23,7 +23,7 @@ FIELDS = {
 
 
 def read_request(key: str) -> Request:
-    return Request("GET", key_path(key), accept=[404], proof="Kadmos-Version")
+    return Request("GET", key_path(key), accept=[404], proof="Kadmos-Version", first_timeout=FIRST_READ)
 
 
 def read(cluster: Cluster, key: str, request: Request | None = None) -> Entry | None:
@@ -37,7 +37,10 @@ def read(cluster: Cluster, key: str, request: Request | None = None) -> Entry | 
 
 def write_request(method: str, path: str, headers: dict[str, str | None], body: bytes = b"") -> Request:
     once = {"Idempotency-Key": str(uuid.uuid4()), **headers}
-    return Request(method, path, once, body, is_write=True, accept=[412], proof="Kadmos-Replicas")
+    request = Request(method, path, once, body, is_write=True, accept=[412], proof="Kadmos-Replicas")
+    if method != "POST":  # the retry of an addition can lose the sum
+        request.first_timeout = FIRST_WRITE
+    return request
 
 
 def write(cluster: Cluster, request: Request) -> Response:

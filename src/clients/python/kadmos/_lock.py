@@ -7,7 +7,7 @@ import threading
 from contextlib import suppress
 
 from ._acquisition import LAST_REQUEST, patience, with_value
-from ._cluster import RETRY_WINDOW, Cluster, Request
+from ._cluster import FIRST_WRITE, RETRY_WINDOW, Cluster, Request
 from ._connections import Response
 from ._deadline import Deadline
 from ._errors import LOCK_LOST, LOG, KadmosError, failure, invalid
@@ -76,14 +76,12 @@ class Lock:
             if self._loss is None and not self._released.is_set():
                 self._loss = f"the lock {self.key} was lost, because {reason}"
 
-    def _send(self, path: str, deadline: Deadline, *, is_backup: bool = False) -> Response:
+    def _request(self, path: str, deadline: Deadline) -> Request:
         """Leaves a silent node after a tenth of the TTL, so that a renewal can try three nodes."""
         request = Request("POST", path, proof="Kadmos-Replicas", deadline=deadline, timeout=patience(self._ttl / 10))
         request.missing_feature = lambda response: "leases" if response.status == 400 else None
         request.permits = self._cluster.renewals.get()
-        if is_backup:
-            request.timeout, request.permits = self._ttl, self._cluster.backup_renewals.get()
-        return self._cluster.send(request)
+        return request
 
     def _renew_until_end(self) -> None:
         while not self._released.wait(min(self._after(1).remaining(), CHECK_INTERVAL)) and self.is_held():
@@ -112,8 +110,10 @@ class Lock:
             self._send_renewal(is_backup=True)
 
     def _send_renewal(self, *, is_backup: bool) -> None:
-        path = key_path(self.key, renew=self.lease, ttl=duration(self._ttl))
-        renewal = self._send(path, self._after(2), is_backup=is_backup)
+        request = self._request(key_path(self.key, renew=self.lease, ttl=duration(self._ttl)), self._after(2))
+        if is_backup:
+            request.timeout, request.permits = self._ttl, self._cluster.backup_renewals.get()
+        renewal = self._cluster.send(request)
         with self._state.get():
             if self.is_held():
                 self._confirmed_at = max(self._confirmed_at, renewal.requested_at)
@@ -125,8 +125,10 @@ class Lock:
         was_held = self.is_held()
         self._released.set()
         seconds = min(max(self._after(3).remaining(), LAST_REQUEST), limit)
+        request = self._request(key_path(self.key, unlock=self.lease), Deadline.after(seconds))
+        request.first_timeout, request.timeout = min(request.timeout, FIRST_WRITE), patience(self._ttl / 2)
         try:
-            self._send(key_path(self.key, unlock=self.lease), Deadline.after(seconds))
+            self._cluster.send(request)
         except KadmosError:
             if was_held:
                 raise

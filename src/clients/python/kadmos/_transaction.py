@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeVar, Union
 
-from ._cluster import RETRY_WINDOW, Cluster, Request
+from ._cluster import FIRST_WRITE, RETRY_WINDOW, Cluster, Request
 from ._connections import Response
 from ._deadline import Deadline
 from ._errors import LOCK_LOST, KadmosError, failure, invalid
@@ -137,7 +137,9 @@ def _run(cluster: Cluster, conditions: list[Json], steps: list[Json], guard: Loc
     is_write = any("get" not in step for step in steps)
     body = json.dumps({"if": conditions, "then": steps}, default=_reject).encode()
     window = Deadline.after(RETRY_WINDOW)
-    response = cluster.send(Request("POST", "/txn", headers, body, is_write, [412], missing_feature=_missing_feature))
+    request = Request("POST", "/txn", headers, body, is_write, [412], missing_feature=_missing_feature)
+    request.first_timeout = FIRST_WRITE
+    response = cluster.send(request)
     outcome = response.json()
     if "results" not in outcome:
         raise failure("the response has no results; the URL must lead to a node", outcome_unknown=is_write)

@@ -52,7 +52,7 @@ final class DeleteCommand implements Action {
             throw Failure.usage("the command must have either a KEY, optionally with --if-match, or a --prefix that is"
                     + " not empty, optionally with --dry-run, --after and --before");
         }
-        Request request = Request.ofKey("DELETE", key).idempotent().header("If-Match", ifMatch);
+        Request request = Request.ofKey("DELETE", key).quick().idempotent().header("If-Match", ifMatch);
         Json result = options.connect(terminal).send(request,
                 response -> new Json().put("key", key)
                         .put("fence", response.confirmedBy("Kadmos-Replicas").header("Kadmos-Fence")));

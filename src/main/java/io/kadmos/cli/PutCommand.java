@@ -56,7 +56,7 @@ final class PutCommand implements Action {
                     + " argument, or the token in KADMOS_TOKEN");
         }
         String usualType = literal == null ? "application/octet-stream" : "text/plain; charset=utf-8";
-        Request request = Request.ofKey("PUT", key).idempotent().parameter("ttl", timeToLive)
+        Request request = Request.ofKey("PUT", key).quick().idempotent().parameter("ttl", timeToLive)
                 .header("If-Match", ifMatch).header("If-None-Match", ifAbsent ? "*" : null)
                 .header("Content-Type", Objects.requireNonNullElse(contentType, usualType));
         Nodes nodes = options.connect(terminal);

@@ -54,7 +54,7 @@ public final class Entry {
 
     /** A read that breaks starts again, so that a concurrent write cannot make it fail. */
     private static Optional<Entry> readOmittingLarge(Nodes nodes, String key) {
-        return nodes.send(Request.ofKey("GET", key), response -> {
+        return nodes.send(Request.ofKey("GET", key).quick(), response -> {
             if (response.isAbsent()) {
                 return Optional.empty();
             }

@@ -367,7 +367,7 @@ public final class KadmosClient implements AutoCloseable {
 
     private static Request write(String method, String key, Json options) {
         Function<String, @Nullable String> option = name -> options.has(name) ? options.text(name) : null;
-        return Request.ofKey(method, key).idempotent().parameter("ttl", option.apply("ttl"))
+        return Request.ofKey(method, key).quick().idempotent().parameter("ttl", option.apply("ttl"))
                 .header("If-Match", option.apply("ifMatch")).header("If-None-Match", option.apply("ifNoneMatch"))
                 .header("Content-Type", option.apply("contentType"));
     }

@@ -70,7 +70,7 @@ final class Update {
     /** Returns the value that was stored, or null if the key has changed. */
     private byte @Nullable [] write(Optional<Entry> current, byte[] value) {
         Request request = Request.ofKey("PUT", key).header("Idempotency-Key", idempotencyKey).withIdempotencyKeys()
-                .until(deadline).body(Request.Body.of(value)).slowIfLarge();
+                .quick().until(deadline).body(Request.Body.of(value)).slowIfLarge();
         current.ifPresentOrElse(
                 entry -> request.parameter("ttl", "keep").header("If-Match", entry.etag())
                         .header("Content-Type", entry.contentType())

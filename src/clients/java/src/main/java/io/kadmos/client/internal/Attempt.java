@@ -19,6 +19,7 @@ final class Attempt {
     private final Deadline deadline;
     private final InstantSource clock;
     private volatile Duration idleLimit;
+    private volatile Deadline responseDue = Deadline.never();
     private volatile long sinceNanos = System.nanoTime();
     private volatile long extraSeconds;
     private volatile @Nullable Deadline retryWindow;
@@ -29,6 +30,14 @@ final class Attempt {
         this.idleLimit = idleLimit;
         this.deadline = deadline;
         this.clock = clock;
+    }
+
+    void expectResponseWithin(Duration limit) {
+        responseDue = Deadline.after(limit);
+    }
+
+    void responded() {
+        responseDue = Deadline.never();
     }
 
     void allowPauses() {
@@ -92,6 +101,19 @@ final class Attempt {
         if (System.nanoTime() - sinceNanos > limit.toNanos()) {
             throw new HttpTimeoutException("no response for " + limit.toSeconds() + " seconds");
         }
-        return deadline.remainingUpTo(CHECK_INTERVAL).toNanos();
+        if (responseDue.hasPassed()) {
+            throw new Abandoned();
+        }
+        return deadline.remainingUpTo(responseDue.remainingUpTo(CHECK_INTERVAL)).toNanos();
+    }
+
+    /** A shortened attempt has ended, although its node may only be slow. */
+    static final class Abandoned extends HttpTimeoutException {
+
+        private static final long serialVersionUID = 1;
+
+        Abandoned() {
+            super("no response to the first attempt");
+        }
     }
 }

@@ -24,7 +24,7 @@ public final class Download {
     /** Passes on the first response for its headers, and then each block with its length. */
     public static void run(Nodes nodes, String key, Consumer<Response> start, ObjIntConsumer<byte[]> blocks) {
         Download download = new Download(start, blocks);
-        nodes.resume(() -> Request.ofKey("GET", key).slow().unlimited().header("If-Match", download.version)
+        nodes.resume(() -> Request.ofKey("GET", key).quick().slow().unlimited().header("If-Match", download.version)
                 .header("Range", download.written == 0 ? null : "bytes=" + download.written + "-"), download::copy);
     }
 

@@ -155,6 +155,7 @@ public final class Exchanges {
                 .expectContinue(ConnectionPools.HAS_RECENT_CLIENT && body != null
                         && (body.length() < 0 || body.length() > SMALL_BODY_BYTES));
         HttpResponse<InputStream> response = await(pool.client(), builder.build(), attempt, request.isLingering());
+        attempt.responded();
         pool.received(response.headers());
         InputStream content = response.body();
         boolean mayRequireTls = response.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST

@@ -121,7 +121,7 @@ public final class Lease {
         }
         Request.Body patch = Claim.withValue(new Json(), value);
         Deadline window = nodes.deadlineAfter(Nodes.RETRY_WINDOW);
-        while (!nodes.send(Request.ofKey("PATCH", key).idempotent().header("If-Match", readOwnVersion())
+        while (!nodes.send(Request.ofKey("PATCH", key).quick().idempotent().header("If-Match", readOwnVersion())
                 .header("Content-Type", "application/merge-patch+json").body(patch),
                 response -> response.status() != 412 && response.confirmedBy("Kadmos-Replicas").status() > 0)) {
             if (window.hasPassed()) {
@@ -135,7 +135,7 @@ public final class Lease {
         if (!isHeld()) {
             throw notHeld(412);
         }
-        return nodes.send(Request.ofKey("GET", key), response -> {
+        return nodes.send(Request.ofKey("GET", key).quick(), response -> {
             if (response.isAbsent() || !String.valueOf(response.confirmedBy("Kadmos-Version").header("Content-Type"))
                     .contains("kadmos-lease=" + grant.id())) {
                 throw markEnded("an update");
@@ -205,7 +205,7 @@ public final class Lease {
     /** Stays with its node, because the first renewal would leave each node in turn if all of them are slow. */
     private void renewAsBackup(CountDownLatch first) {
         try {
-            if (!first.await(update("renew", after(2)).idleLimit().dividedBy(3).toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!first.await(renewal(after(2)).idleLimit().dividedBy(3).toNanos(), TimeUnit.NANOSECONDS)) {
                 sendRenewal(request -> request.idleLongerBy(ttl).limitedBy(nodes.backupRenewals()));
             }
         } catch (InterruptedException | ClientFailure e) { // the first renewal reports the cause
@@ -217,7 +217,7 @@ public final class Lease {
         AtomicReference<Deadline> requestedAt = new AtomicReference<>(after(0));
         nodes.resume(() -> {
             requestedAt.set(nodes.deadlineAfter(Duration.ZERO));
-            return options.apply(update("renew", deadline).parameter("ttl", Request.text(ttl)).urgent());
+            return options.apply(renewal(deadline).parameter("ttl", Request.text(ttl)).urgent());
         }, Lease::confirmed);
         synchronized (this) {
             if (isHeld() && requestedAt.getPlain().isAfter(confirmedAt)) {
@@ -240,8 +240,11 @@ public final class Lease {
         }
     }
 
-    private Request update(String function, Deadline deadline) {
-        Duration share = ttl.dividedBy(ATTEMPTS_PER_TTL);
+    private Request renewal(Deadline deadline) {
+        return update("renew", deadline, ttl.dividedBy(ATTEMPTS_PER_TTL));
+    }
+
+    private Request update(String function, Deadline deadline, Duration share) {
         return Request.ofKey("POST", key).parameter(function, grant.id()).until(deadline).limitedBy(nodes.renewals())
                 .idleAtMost(share.compareTo(MIN_TTL) < 0 ? MIN_TTL : share);
     }
@@ -293,13 +296,14 @@ public final class Lease {
     }
 
     private void unlock() {
+        Request request = update("unlock", expiry(), ttl.dividedBy(2)).quick(renewal(expiry()).idleLimit());
         try {
-            nodes.send(update("unlock", expiry()), Lease::confirmed);
+            nodes.send(request, Lease::confirmed);
         } catch (ClientFailure failure) {
             if (!nodes.isClosed() && !Thread.currentThread().isInterrupted()) {
                 throw failure;
             }
-            nodes.sendDespiteCancellation(update("unlock", expiry()), Lease::confirmed);
+            nodes.sendDespiteCancellation(request, Lease::confirmed);
         }
     }
 }

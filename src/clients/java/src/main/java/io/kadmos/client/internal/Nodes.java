@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
@@ -51,6 +52,7 @@ public final class Nodes {
     private final Permits acquisitions = new Permits();
     private final Permits renewals = new Permits();
     private final Permits backupRenewals = new Permits();
+    private final FirstAttempts firstAttempts = new FirstAttempts();
     private volatile InstantSource clock = InstantSource.system();
     /** The index of the node at which the next call begins. */
     private volatile int preferred;
@@ -225,12 +227,12 @@ public final class Nodes {
      * Rejects a URL that leads into {@code /kv}, where every path is a key. The URL alone does not show this, because a
      * proxy may serve the API under any path. A node marks every response under {@code /kv}, even without a token.
      */
-    private void requireRoot(String url, Request request, Deadline deadline) throws IOException {
+    private void requireRoot(String url, Request request, Function<Request, Attempt> attempts) throws IOException {
         if (URI.create(url).getRawPath().isEmpty() || roots.contains(url)) {
             return;
         }
         Request probe = new Request("HEAD", "/openapi.json").idleAtMost(request.idleLimit());
-        Attempt attempt = new Attempt(probe.idleLimit(), deadline, clock);
+        Attempt attempt = attempts.apply(probe);
         int status = exchanges.send(url, request.isUrgent() ? probe.urgent() : probe, attempt, response -> {
             if (String.valueOf(response.header("Content-Security-Policy")).startsWith("sandbox; default-src 'none'")) {
                 throw ClientFailure
@@ -243,9 +245,10 @@ public final class Nodes {
         }
     }
 
-    private static boolean isNotApplied(IOException failure) {
+    private static boolean isNotApplied(IOException failure, Attempt attempt) {
         return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException
                 || failure instanceof SSLHandshakeException
+                || (failure instanceof Attempt.Abandoned && attempt.retryWindow() == null)
                 || (failure instanceof Response.Unavailable unavailable && unavailable.isNotApplied());
     }
 
@@ -277,6 +280,8 @@ public final class Nodes {
         private long firstFailureNanos;
         private int current;
         private int failedAttempts;
+        /** A transfer or stream has another first attempt when it resumes after progress. */
+        private int failedBeforeFirst;
         private Duration retryAfter = Duration.ZERO;
         /** Whether an attempt that has ended may have been applied. */
         private boolean mayBeApplied;
@@ -320,12 +325,16 @@ public final class Nodes {
 
         private <T> T attempt(Request request, Handler<T> handler) throws IOException {
             requireActive();
-            requireRoot(urls.get(current), request, deadline(request));
-            Attempt attempt = new Attempt(request.idleLimit(), deadline(request), clock);
+            requireRoot(urls.get(current), request, probe -> newAttempt(request, probe.idleLimit()));
+            Attempt attempt = newAttempt(request, request.idleLimit());
+            Deadline requestedAt = Deadline.after(Duration.ZERO);
             try {
-                return exchanges.send(urls.get(current), request, attempt, handler);
+                return exchanges.send(urls.get(current), request, attempt, response -> {
+                    firstAttempts.responded(request, requestedAt);
+                    return handler.handle(response);
+                });
             } catch (IOException e) {
-                if (request.isWrite() && !isNotApplied(e)) {
+                if (request.isWrite() && !isNotApplied(e, attempt)) {
                     mayBeApplied = true;
                     window = window == null && request.isIdempotent() ? attempt.retryWindow() : window;
                 }
@@ -338,6 +347,12 @@ public final class Nodes {
             }
         }
 
+        private Attempt newAttempt(Request request, Duration idleLimit) {
+            Attempt attempt = new Attempt(idleLimit, deadline(request), clock);
+            boolean isShort = failedAttempts == failedBeforeFirst && !retryFor.isZero();
+            return isShort ? firstAttempts.shorten(attempt, request) : attempt;
+        }
+
         private <T> T handle(Response response, Handler<T> handler, Permits permits) throws IOException {
             mayBeReachable = true;
             if (!Response.isTemporary(response.status())) {
@@ -348,6 +363,7 @@ public final class Nodes {
             } finally {
                 if (response.hasProgressed()) {
                     failures.clear();
+                    failedBeforeFirst = failedAttempts + 1;
                 }
             }
         }
@@ -373,7 +389,9 @@ public final class Nodes {
 
         /** Selects the next node, and pauses after each round. @throws ClientFailure if no retry is left */
         private void prepareRetry(Request request, IOException failure) {
-            boolean mayRetry = mayRetryAfter(failure, request);
+            // The node of an abandoned attempt still gets a full one, however short the retry time is.
+            boolean mayRetry = failure instanceof Attempt.Abandoned || mayRetryAfter(failure, request);
+            String url = urls.get(current);
             current = (current + 1) % urls.size();
             preferred = current;
             if (mayRetry && ++failedAttempts % urls.size() == 0) {
@@ -388,6 +406,7 @@ public final class Nodes {
                 retryAfter = Duration.ZERO;
             }
             if (!mayRetry || deadline(request).hasPassed()) {
+                failures.putIfAbsent(url, describe(failure));
                 ClientFailure last = new ClientFailure(0, tooOld.containsAll(urls) ? ClientFailure.NODE_TOO_OLD : "",
                         failures.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
                                 .collect(Collectors.joining("; ")));

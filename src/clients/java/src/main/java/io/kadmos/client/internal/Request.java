@@ -28,6 +28,7 @@ public final class Request {
     private final Map<String, String> headers = new LinkedHashMap<>();
     private @Nullable Body body;
     private Duration idleLimit = IDLE_LIMIT;
+    private @Nullable Duration firstLimit;
     private Deadline deadline = Deadline.never();
     private @Nullable Deadline retriesUntil;
     private @Nullable Permits permits;
@@ -141,7 +142,26 @@ public final class Request {
 
     /** Like {@link #slow}, if the body is so large that it may wait in a node's queues. */
     public Request slowIfLarge() {
-        return body != null && (body.length() < 0 || body.length() > UNQUEUED_BYTES) ? slow() : this;
+        return isLarge() ? slow() : this;
+    }
+
+    private boolean isLarge() {
+        return body != null && (body.length() < 0 || body.length() > UNQUEUED_BYTES);
+    }
+
+    /** Declares that a healthy node responds at once unless the body is large, and that a retry loses no result. */
+    public Request quick() {
+        return quick(method.equals("GET") ? FirstAttempts.READ : FirstAttempts.WRITE);
+    }
+
+    /** Like {@link #quick()}, with another limit for the first attempt, up to that of a write. */
+    Request quick(Duration limit) {
+        firstLimit = limit.compareTo(FirstAttempts.WRITE) < 0 ? limit : FirstAttempts.WRITE;
+        return this;
+    }
+
+    Optional<Duration> firstLimit() {
+        return isLarge() ? Optional.empty() : Optional.ofNullable(firstLimit);
     }
 
     /** Shortens the time after which a silent node counts as failed. */

@@ -33,7 +33,7 @@ public record TransactionResponse(Json body) {
 
     private static Request request(byte[] transaction) {
         return new Request("POST", "/txn").header("Content-Type", "application/json")
-                .body(Request.Body.of(transaction)).slowIfLarge();
+                .body(Request.Body.of(transaction)).quick().slowIfLarge();
     }
 
     /** Reads the results, or the conditions that did not hold. */
