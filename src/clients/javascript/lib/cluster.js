@@ -82,6 +82,12 @@ class Cluster {
     this.nodes.forEach(node => node.close());
   }
 
+  /** Avoids a node whose stream has broken. @param {Node} node */
+  leave(node) {
+    node.closeIdle();
+    if (this.nodes[this.preferred] === node) this.preferred = (this.preferred + 1) % this.nodes.length;
+  }
+
   /** @param {Request} request */
   async send(request) {
     const call = new Call(this, request);

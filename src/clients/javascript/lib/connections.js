@@ -25,10 +25,12 @@ class Reply {
   followsUnknown = false;
 
   /**
+   * @param {Node} node
    * @param {IncomingMessage} stream
    * @param {Deadline} requestedAt
    */
-  constructor(stream, requestedAt) {
+  constructor(node, stream, requestedAt) {
+    this.node = node;
     this.stream = stream;
     this.status = stream.statusCode ?? 0;
     this.requestedAt = requestedAt;
@@ -48,6 +50,11 @@ class Reply {
     } catch {
       return {};
     }
+  }
+
+  /** The seconds between the heartbeats of a stream, which a node before version 0.8.0 does not announce. */
+  heartbeat() {
+    return Number(this.header('Kadmos-Heartbeat')?.match(/^[1-9]\d{0,3}$/) ?? 20);
   }
 
   problem() {
@@ -145,10 +152,10 @@ class Node {
     try {
       const response = new Promise((resolve, reject) => outgoing.on('response', resolve).on('error', reject));
       writeInBlocks(outgoing, body, timer);
-      const reply = new Reply(await response, requestedAt), length = Number(reply.header('Content-Length'));
+      const reply = new Reply(this, await response, requestedAt), length = Number(reply.header('Content-Length'));
       if (length > maxBytes) throw new KadmosError(`the value must have at most ${maxBytes} bytes, not ${length}`);
       if (isStream && reply.status === 200) {
-        outgoing.setTimeout(60_000, () => outgoing.destroy()); // an idle stream sends an ID every 20 seconds
+        outgoing.setTimeout(3 * reply.heartbeat() * 1000, () => outgoing.destroy());
         return reply;
       }
       clearTimeout(timer);

@@ -3,6 +3,7 @@
 'use strict';
 
 const { setImmediate } = require('./builtins.js').timers;
+const { FIRST_WRITE } = require('./cluster.js');
 const { Deadline, pause } = require('./deadline.js');
 const { KadmosError, TIMEOUT, describe, hasType, warn } = require('./errors.js');
 const { read } = require('./keys.js');
@@ -85,12 +86,14 @@ class Feed {
     this.cluster.streams.add(this.stream);
     try {
       for (; ; await pause(RECONNECT_SECONDS, this.stream.signal)) {
-        for await (const { event, data = '{}', id } of blocks(await this.connect())) {
+        const reply = await this.connect();
+        for await (const { event, data = '{}', id } of blocks(reply)) {
           await this.apply(event, JSON.parse(data));
           await this.reread();
           this.lastId = id ?? this.lastId;
           this.wakeReader();
         }
+        if (!this.stream.signal.aborted) this.cluster.leave(reply.node);
       }
     } catch (error) { // which the reader throws
       if (!this.stream.signal.aborted) this.failure = error;
@@ -102,7 +105,8 @@ class Feed {
   async connect() {
     const { prefix, lastId } = this, path = prefixPath({ prefix, follow: '', initial: '', values: 'true' });
     const send = () => this.cluster.send({ method: 'GET', path, headers: { 'Last-Event-ID': lastId },
-      signal: this.stream.signal, proof: 'Kadmos-Initial', isStream: true, missingFeature });
+      signal: this.stream.signal, proof: 'Kadmos-Initial', isStream: true, missingFeature,
+      firstTimeout: FIRST_WRITE }); // like a write, a subscription can take a node's whole deadline
     for (;;) {
       try {
         return await (lastId ? this.despiteRotation(send) : send());

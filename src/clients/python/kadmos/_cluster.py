@@ -78,6 +78,12 @@ class Cluster:
         self.renewals = PerProcess(Permits)
         self.backup_renewals = PerProcess(Permits)
 
+    def leave(self, node: Node) -> None:
+        """Avoids a node whose stream has broken."""
+        node.close()
+        if self.nodes[self.preferred] is node:
+            self.preferred = (self.nodes.index(node) + 1) % len(self.nodes)
+
     def send(self, request: Request) -> Response:
         call = _Call(self, request)
         try:
@@ -198,11 +204,11 @@ class _Call:
                 socket.settimeout(timeout)
                 if requested_at.plus(self.first_timeout).has_passed():
                     self.cluster.slow_until = Deadline.after(SLOW_SECONDS)
-                response.requested_at, response.follows_unknown = requested_at, self.may_be_applied
+                response.node, response.requested_at, response.follows_unknown = node, requested_at, self.may_be_applied
                 if (response.length or 0) > request.max_bytes:
                     raise failure(f"the value must have at most {request.max_bytes} bytes, not {response.length}")
                 if request.is_stream and response.status == 200:
-                    socket.settimeout(60)  # an idle stream sends an ID every 20 seconds
+                    socket.settimeout(3 * response.heartbeat())
                     cleanup.pop_all()
                     socket.close()  # takes effect when the response is closed
                     return response

@@ -29,6 +29,7 @@ class Response(http.client.HTTPResponse):
     """The response of a node or a proxy."""
 
     body = b""
+    node: Node
     requested_at: Deadline
     follows_unknown = False
     """Whether an earlier attempt of the request may have been applied."""
@@ -56,6 +57,11 @@ class Response(http.client.HTTPResponse):
         except ValueError:
             return {}
         return parsed if isinstance(parsed, dict) else {}
+
+    def heartbeat(self) -> int:
+        """The seconds between the heartbeats of a stream, which a node before version 0.8.0 does not announce."""
+        seconds = self.headers.get("Kadmos-Heartbeat", "")
+        return int(seconds) if re.fullmatch("[1-9][0-9]{0,3}", seconds) else 20
 
     def problem(self) -> Json:
         return self.json() if self.status >= 400 else {}

@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from ._cancellation import Cancellation, CancelledError
-from ._cluster import Cluster, Request
+from ._cluster import FIRST_WRITE, Cluster, Request
 from ._connections import BROKEN, Response
 from ._deadline import Deadline
 from ._errors import LOG, KadmosError, TimedOutError, failure
@@ -143,10 +143,12 @@ class Feed:
                     yield fields.get("event", ""), json.loads(fields.get("data", "{}"))
                     last_id = fields.get("id", last_id)
             self.cancellation.sleep(RECONNECT_SECONDS)
+            self.cluster.leave(stream.node)
 
     def connect(self, last_id: str | None) -> Response:
         request = Request("GET", self.path, {"Last-Event-ID": last_id}, proof="Kadmos-Initial", is_stream=True)
         request.missing_feature, request.cancellation = _missing_feature, self.cancellation
+        request.first_timeout = FIRST_WRITE  # like a write, a subscription can take a node's whole deadline
         while True:
             try:
                 if last_id is None:

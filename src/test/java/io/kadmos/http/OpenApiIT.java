@@ -146,7 +146,8 @@ final class OpenApiIT {
     private static final Set<String> NEEDS_KEY = Set.of("/cluster/placement", "/cluster/lookup", "/cluster/explain");
     /** Headers that depend on the value or on a parameter. */
     private static final Set<String> SOMETIMES = Set.of("Idempotent-Replayed", "Kadmos-Initial", "Content-Encoding",
-            "Kadmos-Content-Encoding", "Kadmos-Expires-At", "Kadmos-Lease", "Kadmos-History", "Kadmos-Consistency");
+            "Kadmos-Content-Encoding", "Kadmos-Expires-At", "Kadmos-Lease", "Kadmos-History", "Kadmos-Consistency",
+            "Kadmos-Heartbeat");
 
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
 

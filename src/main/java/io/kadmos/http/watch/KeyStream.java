@@ -35,8 +35,8 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     private static final Logger LOG = LoggerFactory.getLogger(KeyStream.class);
     /** The maximum number of changes per write. */
     static final int BATCH = 16;
-    /** After this long without an event the client is sent its position: proxies close idle connections at 60 s. */
-    private static final long HEARTBEAT_NANOS = Duration.ofSeconds(20).toNanos();
+    /** After this long without an event the client is sent its position, so that it can detect a silent node. */
+    static final Duration HEARTBEAT = Duration.ofSeconds(4);
     /** How often an idle stream checks whether its client has disconnected. */
     private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -158,7 +158,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
                 writtenNanos = System.nanoTime();
             } else if (buffer.hasEnded() || out.hasClientLeft()) {
                 return;
-            } else if (System.nanoTime() - writtenNanos >= HEARTBEAT_NANOS) {
+            } else if (System.nanoTime() - writtenNanos >= HEARTBEAT.toNanos()) {
                 requirePermissions();
                 out.write(Messages.position(id(buffer.position())));
                 writtenNanos = System.nanoTime();

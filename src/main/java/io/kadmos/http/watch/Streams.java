@@ -98,6 +98,7 @@ public final class Streams {
         boolean hasBegun = false;
         try {
             stream.begin(since, deadline);
+            exchange.response().setHeader("Kadmos-Heartbeat", Long.toString(KeyStream.HEARTBEAT.toSeconds()));
             EventStreamWriter.start(exchange.request(), exchange.response(), stream);
             hasBegun = true;
         } finally {

@@ -48,11 +48,12 @@ final class PartialOutageIT {
                 EventReader key = EventReader.open(gateway.port("local.server.port"), "/kv/color?follow")) {
             key.message();
             try (EventReader prefix = EventReader.open(gateway.port("local.server.port"), "/kv/?follow")) {
-                prefix.message();
-                prefix.message();
-                assertThatThrownBy(prefix::message).isInstanceOf(EOFException.class);
+                assertThatThrownBy(prefix::next).isInstanceOf(EOFException.class);
             }
-            key.message(); // the heartbeat, which follows the check for a stall
+            assertThat(key.headers()).containsEntry("Kadmos-Heartbeat", "4");
+            for (long i = 0; i <= StallDetector.PATIENCE.dividedBy(KeyStream.HEARTBEAT); i++) {
+                key.message(); // the last heartbeat follows the check for a stall
+            }
             changes.end("color", Kind.DELETE);
             assertThat(key.next().event()).isEqualTo("delete");
         }

@@ -40,8 +40,8 @@ final class Attempt {
         responseDue = Deadline.never();
     }
 
-    void allowPauses() {
-        idleLimit = Request.TRANSFER_IDLE_LIMIT;
+    void allowPauses(Duration limit) {
+        idleLimit = limit;
     }
 
     void progressed() {

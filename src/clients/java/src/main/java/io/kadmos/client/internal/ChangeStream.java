@@ -50,7 +50,7 @@ public final class ChangeStream {
 
     /** Ends only with a {@link ClientFailure}. Another call continues the stream. */
     public void follow() {
-        nodes.<Boolean>resume(() -> requests.get().unlimited().header("Last-Event-ID", lastId), response -> {
+        nodes.<Boolean>resume(this::request, response -> {
             try {
                 throw new EOFException(read(response));
             } finally {
@@ -59,11 +59,16 @@ public final class ChangeStream {
         });
     }
 
+    /** Like a write, a subscription can take a node's whole deadline. */
+    private Request request() {
+        return requests.get().quick(FirstAttempts.WRITE).unlimited().header("Last-Event-ID", lastId);
+    }
+
     /** Reads until the stream ends, and returns why it has ended. */
     private String read(Response response) throws IOException {
         listener.check(response);
         BufferedReader lines = response.lines("text/event-stream");
-        response.allowPauses();
+        response.expectHeartbeats();
         listener.opened(response);
         if (listener.mayBeIdle()) {
             response.progressed();

@@ -73,7 +73,14 @@ public final class Response implements Closeable {
 
     /** Allows for the pauses of a long transfer while the body is read. */
     public void allowPauses() {
-        attempt.allowPauses();
+        attempt.allowPauses(Request.TRANSFER_IDLE_LIMIT);
+    }
+
+    /** Ends a stream that misses three heartbeats. Before version 0.8.0, a node does not announce their interval. */
+    void expectHeartbeats() {
+        String seconds = String.valueOf(header("Kadmos-Heartbeat"));
+        long interval = seconds.matches("[1-9][0-9]{0,3}") ? Long.parseLong(seconds) : 20;
+        attempt.allowPauses(Duration.ofSeconds(3 * interval));
     }
 
     boolean hasProgressed() {
