@@ -36,7 +36,8 @@ const { only } = require('./values.js');
 
 /** Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive. */
 const RETRY_WINDOW = 9 * 60;
-const TEMPORARY = [429, 502, 503, 504];
+const UNAVAILABLE = [502, 503, 504];
+const TEMPORARY = [429, ...UNAVAILABLE];
 const LARGE_BODY_BYTES = 1 << 20;
 const UNQUEUED_BYTES = 16 << 10;
 const FIRST_READ = 1;
@@ -106,6 +107,8 @@ class Cluster {
 class Call {
   mayBeApplied = false;
   failures = new Map();
+  /** The nodes whose idle connections may all lead to the machine that has failed. */
+  suspects = new Set();
   tooOld = new Set();
   hasTlsFailed = false;
   retryAfter = 0;
@@ -198,13 +201,17 @@ class Call {
       ...(token && { Authorization: `Bearer ${token}` }) };
     const patience = body && body.length > LARGE_BODY_BYTES ? Math.max(timeout, 60) : timeout;
     const firstTimeout = this.failures.size === 0 && this.cluster.slowUntil.hasPassed() ? this.firstTimeout : Infinity;
-    if (this.failures.size > 0) node.closeIdle();
+    const isNew = this.suspects.delete(node) || this.tooOld.has(node);
+    // The connection to an unavailable node is replaced, unless another URL may still serve the call.
+    const closesAfter = this.cluster.nodes.length === 1 || this.failures.has(node.url) ? UNAVAILABLE : [];
     try {
-      return await node.exchange({ ...this.request, path: targetOf(this.request), headers, firstTimeout },
-        Math.max(0.001, Math.min(patience, this.deadline.remaining())));
+      const reply = await node.exchange({ ...this.request, path: targetOf(this.request), headers, firstTimeout },
+        Math.max(0.001, Math.min(patience, this.deadline.remaining())), { isNew, closesAfter });
+      if (closesAfter.includes(reply.status)) this.suspects.add(node);
+      return reply;
     } catch (error) {
       if (!(error instanceof Broken)) throw error;
-      if (!this.request.signal?.aborted) node.closeIdle(); // also if no time is left for a retry
+      if (!this.request.signal?.aborted) node.closeIdle();
       this.mayBeApplied ||= isWrite && error.mayHaveArrived;
       this.hasTlsFailed ||= error.hasTlsFailed;
       this.failures.set(node.url, error.message);

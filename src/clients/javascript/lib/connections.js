@@ -7,7 +7,7 @@ const { TLSSocket } = require('./builtins.js').tls;
 const { Deadline } = require('./deadline.js');
 const { KadmosError, describe, invalid } = require('./errors.js');
 
-/** @import { ClientRequest, IncomingMessage, RequestOptions } from 'node:http' */
+/** @import { Agent, ClientRequest, IncomingMessage, RequestOptions } from 'node:http' */
 /** @import { Request } from './cluster.js' */
 /** @import { Json } from './values.js' */
 
@@ -88,8 +88,10 @@ class Broken extends Error {
 class Node {
   /** @type {import('node:tls').SecureContext | undefined} */
   #secureContext;
-  /** The current one first, and then those with earlier certificates. @type {import('node:http').Agent[]} */
-  #agents = [];
+  /** Each connection has its own agent, because a request cannot choose among those of one agent. @type {Agent[]} */
+  #idle = [];
+  /** @type {Set<Agent>} */
+  #busy = new Set();
 
   /**
    * @param {string} url
@@ -108,34 +110,39 @@ class Node {
 
   /** Behind a load balancer, the idle connections may all lead to a machine that has failed. */
   closeIdle() {
-    this.#agents.flatMap(agent => Object.values(agent.freeSockets).flat()).forEach(socket => socket?.destroy());
+    this.#idle.splice(0).forEach(agent => agent.destroy());
   }
 
   close() {
-    this.#agents.forEach(agent => agent.destroy());
-  }
-
-  /** New certificates need a new agent, because the old one would resume its TLS sessions. */
-  #agent() {
-    const secureContext = this.tls?.();
-    if (this.#agents.length === 0 || secureContext !== this.#secureContext) {
-      this.closeIdle();
-      const options = { keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS, timeout: MAX_IDLE_MILLIS };
-      const inUse = this.#agents.filter(agent => Object.keys(agent.sockets).length > 0);
-      this.#agents = [new this.transport.Agent({ ...options, secureContext }), ...inUse];
-      this.#secureContext = secureContext;
-    }
-    return this.#agents[0];
+    this.closeIdle();
+    this.#busy.forEach(agent => agent.destroy());
   }
 
   /**
    * @param {Request} request
    * @param {number} timeout how long the node may be silent
+   * @param {{ isNew: boolean, closesAfter: number[] }} connection whether to open one, and the statuses that close it
    */
-  async exchange(request, timeout) {
+  async exchange(request, timeout, { isNew, closesAfter }) {
+    const secureContext = this.tls?.();
+    if (secureContext !== this.#secureContext) this.closeIdle();
+    this.#secureContext = secureContext;
+    const agent = (isNew ? undefined : this.#idle.pop())
+      ?? new this.transport.Agent({ keepAlive: true, timeout: MAX_IDLE_MILLIS, secureContext });
+    this.#busy.add(agent);
+    const reply = await this.#exchangeOn(agent, request, timeout).finally(() => this.#busy.delete(agent));
+    if (request.isStream && reply.status === 200) return reply;
+    const isUsable = secureContext === this.#secureContext && !closesAfter.includes(reply.status);
+    if (isUsable && this.#idle.length < MAX_IDLE_CONNECTIONS) this.#idle.push(agent);
+    else agent.destroy();
+    return reply;
+  }
+
+  /** @type {(agent: Agent, request: Request, timeout: number) => Promise<Reply>} */
+  async #exchangeOn(agent, request, timeout) {
     const { method, path, headers = {}, body, signal, isStream, maxBytes = Infinity, firstTimeout = timeout } = request;
     const requestedAt = new Deadline(0);
-    const outgoing = this.#open({ method, path: this.root + path, signal },
+    const outgoing = this.#open({ method, path: this.root + path, signal, agent },
       { ...headers, 'Content-Length': body?.length.toString() });
     let wasConnected = false, silence = 0;
     // The timeout of a socket can take twice as long during a TLS handshake.
@@ -185,7 +192,7 @@ class Node {
   #open(options, all) {
     const headers = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
     try {
-      return this.transport.request(this.url, { ...options, headers, agent: this.#agent() });
+      return this.transport.request(this.url, { ...options, headers });
     } catch (error) {
       throw invalid(`the token and the request must be valid in HTTP: ${describe(error)}`);
     }

@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 
 from ._cancellation import Cancellation
-from ._connections import BROKEN, Node, Response, is_certificate_rejected, tls_advice
+from ._connections import BROKEN, Connection, Node, Response, is_certificate_rejected, tls_advice
 from ._deadline import Deadline
 from ._errors import LOG, NODE_TOO_OLD, KadmosError, TimedOutError, failure
 from ._permits import Permits
@@ -17,7 +17,8 @@ from ._process import PerProcess
 
 RETRY_WINDOW = 9 * 60
 """Nodes recognize a retry for ten minutes. One minute is left for the retry to arrive."""
-TEMPORARY = (429, 502, 503, 504)
+UNAVAILABLE = (502, 503, 504)
+TEMPORARY = (429, *UNAVAILABLE)
 LARGE_BODY_BYTES = 1 << 20
 UNQUEUED_BYTES = 16 << 10
 FIRST_READ = 1
@@ -104,6 +105,7 @@ class _Call:
         self.first_timeout = request.first_timeout if len(request.body) <= UNQUEUED_BYTES else math.inf
         self.may_be_applied = False
         self.failures: dict[str, str] = {}
+        self.suspects: set[Node] = set()  # their idle connections may all lead to the machine that has failed
         self.too_old: set[Node] = set()
         self.has_tls_failed = False
         self.retry_after = 0
@@ -157,7 +159,7 @@ class _Call:
             raise
         except BROKEN as error:
             self.request.cancellation.check()
-            node.close()  # also if no time is left for a retry
+            node.close()  # behind a load balancer, the idle connections may all lead to the same machine
             advice = tls_advice(error)
             self.has_tls_failed |= advice is not None
             self.record(node, f"{error}; {advice}" if advice else str(error) or repr(error))
@@ -194,7 +196,7 @@ class _Call:
         is_short = not self.failures and self.cluster.slow_until.has_passed()
         until_response = min(timeout, self.first_timeout) if is_short else timeout
         with ExitStack() as cleanup:
-            connection = node.connect(until_response, is_retry=bool(self.failures))
+            connection = node.connect(until_response, is_new=node in self.suspects or node in self.too_old)
             cleanup.callback(connection.http.close)
             socket = connection.http.sock
             request.cancellation.watch(socket)
@@ -218,8 +220,17 @@ class _Call:
                 raise
             cleanup.pop_all()
         request.cancellation.unwatch(socket)
-        node.keep(connection)
+        self.keep_or_close(node, connection, response.status)
         return response
+
+    def keep_or_close(self, node: Node, connection: Connection, status: int) -> None:
+        """Replaces the connection to an unavailable node, unless another URL may still serve the call."""
+        self.suspects.discard(node)
+        if status in UNAVAILABLE and (len(self.cluster.nodes) == 1 or node.url in self.failures):
+            self.suspects.add(node)
+            connection.http.close()
+        else:
+            node.keep(connection)
 
     def record(self, node: Node, reason: str) -> None:
         LOG.debug("%s: %s", node.url, reason)

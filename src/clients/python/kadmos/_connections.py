@@ -96,15 +96,12 @@ class Node:
         self._tls = tls() if self._parts.scheme == "https" else None
         self._idle: deque[tuple[Connection, Deadline]] = deque()
 
-    def connect(self, timeout: float, *, is_retry: bool) -> Connection:
-        """Returns an open connection, on which nothing of a request has been sent.
-
-        A retry closes the idle connections. Behind a load balancer, they may all lead to the machine that has failed.
-        """
+    def connect(self, timeout: float, *, is_new: bool) -> Connection:
+        """Returns an open connection, on which nothing of a request has been sent."""
         tls = self._tls.context() if self._tls else None
-        for connection, expiry in self._take_idle():
+        for connection, expiry in () if is_new else self._take_idle():
             is_current = connection.process == os.getpid() and connection.tls is tls and not expiry.has_passed()
-            if is_current and not is_retry and not _has_ended(connection.http):
+            if is_current and not _has_ended(connection.http):
                 connection.http.sock.settimeout(timeout)
                 return connection
             connection.http.close()

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -105,6 +106,7 @@ final class Batch {
     private boolean read(Response response, Deadline window) throws IOException {
         BufferedReader answers = response.lines(LINES);
         String reason = null;
+        int worst = 0;
         for (Line line : sent) {
             String text = answers.readLine();
             if (text == null) {
@@ -116,6 +118,7 @@ final class Batch {
             // A node with lower limits than the defaults ends the batch early.
             if (Response.isTemporary(status) || answer.text("type").endsWith("/batch-too-large")) {
                 reason = answer.text("detail");
+                worst = Math.max(worst, status);
             } else {
                 line.answer = answer;
                 line.isRecognized = !window.hasPassed();
@@ -124,7 +127,7 @@ final class Batch {
         }
         isUnanswered = false;
         if (reason != null) {
-            throw new Response.Unavailable(reason, true); // each line has recorded its own outcome
+            throw new Response.Unavailable(reason, true, worst, Duration.ZERO); // each line has recorded its own outcome
         }
         return true;
     }

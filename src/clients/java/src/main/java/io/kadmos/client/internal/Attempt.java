@@ -23,6 +23,7 @@ final class Attempt {
     private volatile long sinceNanos = System.nanoTime();
     private volatile long extraSeconds;
     private volatile @Nullable Deadline retryWindow;
+    private volatile boolean isLastResort;
     private boolean hasOpenedBody;
     private boolean hasEnded;
 
@@ -30,6 +31,15 @@ final class Attempt {
         this.idleLimit = idleLimit;
         this.deadline = deadline;
         this.clock = clock;
+    }
+
+    /** Declares that no other URL is left to try, so that only a new connection can lead to another node. */
+    void markLastResort() {
+        isLastResort = true;
+    }
+
+    boolean isLastResort() {
+        return isLastResort;
     }
 
     void expectResponseWithin(Duration limit) {

@@ -28,6 +28,8 @@ final class ConnectionPools {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+    /** Just below the pause before a retry, so that the requests of one moment count as one failure. */
+    private static final Duration OUTAGE_TIME = Duration.ofMillis(200);
     private static final int MAX_RETIRED = 8;
 
     private final Supplier<SSLContext> tls;
@@ -90,6 +92,8 @@ final class ConnectionPools {
 
         private final HttpClient client;
         private volatile boolean mayHaveIdleConnections;
+        /** From when the connections count as useless, unless a request succeeds before. */
+        private volatile Deadline outageFrom = Deadline.never();
         private int requests;
 
         private Pool(SSLContext context) {
@@ -107,8 +111,26 @@ final class ConnectionPools {
             }
         }
 
+        void succeeded() {
+            outageFrom = Deadline.never();
+        }
+
+        /** A node's error has closed its own connection at most. The others stay as long as some of them work. */
+        void failed(IOException cause, Attempt attempt) {
+            if (!(cause instanceof Response.Unavailable error) || cause instanceof Response.TooOld) {
+                replaceAfter(cause);
+            } else if (attempt.isLastResort() && Response.isUnavailable(error.status())) {
+                Deadline from = outageFrom;
+                if (from.isNever()) {
+                    outageFrom = Deadline.after(OUTAGE_TIME);
+                } else if (from.hasPassed()) {
+                    replaceAfter(cause);
+                }
+            }
+        }
+
         /** Failures other than silence can be frequent, and must not flood an overloaded node with TLS handshakes. */
-        void failed(IOException cause) {
+        private void replaceAfter(IOException cause) {
             synchronized (ConnectionPools.this) {
                 boolean isDue = cause instanceof HttpTimeoutException
                         || (nextReplacement.hasPassed() && retired.size() < MAX_RETIRED);

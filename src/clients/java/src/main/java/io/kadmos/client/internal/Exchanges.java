@@ -136,9 +136,11 @@ public final class Exchanges {
     <T> T send(String url, Request request, Attempt attempt, Nodes.Handler<T> handler) throws IOException {
         ConnectionPools.Pool pool = pools.acquire();
         try (Response response = open(pool, url, request, attempt)) {
-            return handler.handle(response);
+            T result = handler.handle(response);
+            pool.succeeded();
+            return result;
         } catch (IOException e) {
-            pool.failed(e);
+            pool.failed(e, attempt);
             throw e;
         } finally {
             pool.release();
@@ -190,13 +192,14 @@ public final class Exchanges {
             boolean isLingering) throws IOException {
         long waitNanos = attempt.nextWaitNanos(this::isClosed);
         ReceivedBody body = new ReceivedBody(attempt, this::isClosed);
-        FutureTask<HttpResponse<InputStream>> pending = new FutureTask<>(() -> client.send(request, headers -> body));
+        FutureTask<HttpResponse<InputStream>> pending = new FutureTask<>(() -> client.send(request, body::of));
         execute(pending);
         HttpResponse<InputStream> response = null;
         try {
             while ((response = poll(pending, waitNanos, attempt)) == null) {
                 waitNanos = attempt.nextWaitNanos(this::isClosed);
             }
+            body.headersReturned();
             return response;
         } finally {
             if (response == null) {

@@ -349,6 +349,9 @@ public final class Nodes {
 
         private Attempt newAttempt(Request request, Duration idleLimit) {
             Attempt attempt = new Attempt(idleLimit, deadline(request), clock);
+            if (urls.size() == 1 || failures.containsKey(urls.get(current))) {
+                attempt.markLastResort();
+            }
             boolean isShort = failedAttempts == failedBeforeFirst && !retryFor.isZero();
             return isShort ? firstAttempts.shorten(attempt, request) : attempt;
         }

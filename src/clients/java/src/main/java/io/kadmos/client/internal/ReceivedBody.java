@@ -3,6 +3,7 @@ package io.kadmos.client.internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Subscription;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,8 @@ final class ReceivedBody extends InputStream implements BodySubscriber<InputStre
     private final Queue<ByteBuffer> unread = new ArrayDeque<>();
     private volatile @Nullable Throwable failure;
     private volatile boolean isComplete;
+    /** Positive only while a body arrives whose connection must not be used again. */
+    private final AtomicLong bytesUntilDisconnect = new AtomicLong();
     private boolean hasEnded;
 
     private record Part(List<ByteBuffer> buffers, boolean isLast) {}
@@ -40,6 +44,22 @@ final class ReceivedBody extends InputStream implements BodySubscriber<InputStre
         this.isClientClosed = isClientClosed;
     }
 
+    /** Prepares for the body of a response. */
+    ReceivedBody of(ResponseInfo response) {
+        if (attempt.isLastResort() && Response.isUnavailable(response.statusCode())) {
+            bytesUntilDisconnect.set(response.headers().firstValueAsLong("Content-Length").orElse(0));
+        }
+        return this;
+    }
+
+    /** Requests a body that ends with a disconnection. Before {@code HttpClient.send} returns, that would fail it. */
+    @SuppressWarnings("FutureReturnValueIgnored") // requesting does not fail
+    void headersReturned() {
+        if (bytesUntilDisconnect.get() > 0) {
+            subscription.thenAccept(given -> given.request(1));
+        }
+    }
+
     @Override
     public CompletionStage<InputStream> getBody() {
         return CompletableFuture.completedStage(this);
@@ -47,19 +67,30 @@ final class ReceivedBody extends InputStream implements BodySubscriber<InputStre
 
     @Override
     public void onSubscribe(Subscription given) {
+        boolean isDeferred = bytesUntilDisconnect.get() > 0;
         subscription.complete(given);
-        given.request(1);
+        if (!isDeferred) {
+            given.request(1);
+        }
     }
 
     @Override
     public void onNext(List<ByteBuffer> buffers) {
+        boolean disconnects = bytesUntilDisconnect.get() > 0
+                && bytesUntilDisconnect.addAndGet(-buffers.stream().mapToLong(ByteBuffer::remaining).sum()) == 0;
         parts.add(new Part(buffers, false));
+        if (disconnects) { // the only way to close one connection is to cancel before the JDK has completed the body
+            onComplete();
+            subscription.join().cancel();
+        }
     }
 
     @Override
     public void onError(Throwable cause) {
-        failure = cause;
-        onComplete();
+        if (!isComplete) {
+            failure = cause;
+            onComplete();
+        }
     }
 
     @Override

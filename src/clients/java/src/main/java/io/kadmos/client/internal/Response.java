@@ -44,6 +44,11 @@ public final class Response implements Closeable {
         return TEMPORARY.contains(status);
     }
 
+    /** Whether a status means that another node may succeed. A 429 only asks the client to slow down. */
+    static boolean isUnavailable(int status) {
+        return isTemporary(status) && status != 429;
+    }
+
     /** Whether a status means that the attempt had no effect. */
     public static boolean isRejection(int status) {
         return (status >= 300 && status < 500) || status == 507;
@@ -124,7 +129,7 @@ public final class Response implements Closeable {
         if (isTemporary(status)) {
             String seconds = String.valueOf(header("Retry-After"));
             throw new Unavailable(error.has("detail") ? detail : "status " + status,
-                    error.text("outcome").equals("not-applied") || status == 429,
+                    error.text("outcome").equals("not-applied") || status == 429, status,
                     Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0));
         }
         throw new ClientFailure(status, error.text("type"), status != 401
@@ -216,16 +221,23 @@ public final class Response implements Closeable {
         private static final long serialVersionUID = 1;
 
         private final boolean isNotApplied;
+        private final int status;
         private final Duration retryAfter;
 
         public Unavailable(String message, boolean isNotApplied) {
-            this(message, isNotApplied, Duration.ZERO);
+            this(message, isNotApplied, 503, Duration.ZERO);
         }
 
-        Unavailable(String message, boolean isNotApplied, Duration retryAfter) {
+        /** A failure with the status of a response, or of a line of a batch. */
+        public Unavailable(String message, boolean isNotApplied, int status, Duration retryAfter) {
             super(message);
             this.isNotApplied = isNotApplied;
+            this.status = status;
             this.retryAfter = retryAfter;
+        }
+
+        int status() {
+            return status;
         }
 
         Duration retryAfter() {
