@@ -7,13 +7,13 @@ const { FIRST_WRITE } = require('./cluster.js');
 const { Deadline, pause } = require('./deadline.js');
 const { KadmosError, TIMEOUT, describe, hasType, warn } = require('./errors.js');
 const { read } = require('./keys.js');
-const { Entry, prefixPath } = require('./values.js');
+const { Entry, keyPath, prefixPath } = require('./values.js');
 
-/** @import { Cluster } from './cluster.js' */
+/** @import { Cluster, Request } from './cluster.js' */
 /** @import { Reply } from './connections.js' */
 /** @import { Json } from './values.js' */
 
-/** How long a value that cannot be read may delay the other keys. */
+/** The retry time of a read, during which the other keys wait. */
 const READ_SECONDS = 5;
 const REREAD_SECONDS = 15;
 const RECONNECT_SECONDS = 0.25;
@@ -165,12 +165,49 @@ class Feed {
     }
     if ('value' in data) return this.store(key, new Entry(key, data));
     try {
-      const limits = { maxBytes, signal: this.stream.signal, retryFor: READ_SECONDS };
-      this.store(key, await this.despiteRotation(() => read(this.cluster, key, limits)));
+      await this.readOrPostpone(key, data);
     } catch (error) {
       if (!(error instanceof KadmosError)) throw error;
-      this.omit(data, error, data);
+      this.omit(data, error, data.corrupt ? data : { ...data, corrupt: true });
       this.rereadAt = new Deadline(REREAD_SECONDS);
+    }
+  }
+
+  /**
+   * Keeps the previous state during an outage. Throws if only this value cannot be read.
+   * @type {(key: string, data: Json) => Promise<void>}
+   */
+  async readOrPostpone(key, data) {
+    /** @type {Partial<Request>} */
+    const limits = { maxBytes: this.maxBytes, signal: this.stream.signal, retryFor: READ_SECONDS };
+    let isAtFault = data.corrupt;
+    do {
+      try {
+        return this.store(key, await this.despiteRotation(() => read(this.cluster, key, limits)));
+      } catch (error) {
+        if (isAtFault || !hasType(error, TIMEOUT)) throw error;
+        warn(`The mirror is out of date for ${key}: ${describe(error)}`);
+      }
+      limits.firstTimeout = Infinity;
+      isAtFault = await this.hasQuorum(key, limits); // an outage may just have ended, so another read follows
+    } while (isAtFault || !this.isSynced); // a load of all keys has no previous state, and waits instead
+    this.unread.delete(key);
+    this.unread.set(key, data);
+    this.rereadAt = new Deadline(READ_SECONDS);
+  }
+
+  /**
+   * Reads a key without its value. Unlike HEAD, this gets the details of an error.
+   * @type {(key: string, limits: Partial<Request>) => Promise<boolean>}
+   */
+  async hasQuorum(key, limits) {
+    try {
+      const reply = await this.cluster.send({ ...limits, method: 'GET', path: keyPath(key),
+        headers: { 'If-None-Match': '*' }, accept: [304, 404, 503] });
+      return reply.status !== 503 || !!reply.problem().corrupt;
+    } catch (error) {
+      if (!hasType(error, TIMEOUT)) throw error;
+      return false;
     }
   }
 

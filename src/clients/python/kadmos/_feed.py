@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import queue
 import threading
 from collections.abc import Callable, Generator
@@ -20,7 +21,7 @@ from ._values import Entry, Json, entry_of, prefix_path
 
 T = TypeVar("T")
 READ_SECONDS = 5
-"""How long a value that cannot be read may delay the other keys."""
+"""The retry time of a read, during which the other keys wait."""
 REREAD_SECONDS = 15
 RECONNECT_SECONDS = 0.25
 ROTATION_PAUSE_SECONDS = 1
@@ -117,13 +118,41 @@ class Feed:
         elif "value" in data:
             self.store(key, entry_of(key, data))
         else:
-            request = replace(read_request(key), max_bytes=self.max_bytes, retry_for=READ_SECONDS)
-            request.cancellation = self.cancellation
+            try:
+                self.read_or_postpone(key, data)
+            except KadmosError as error:
+                self.omit(data, error, unread=data if data.get("corrupt") else {**data, "corrupt": True})
+                self.reread_at = Deadline.after(REREAD_SECONDS)
+
+    def read_or_postpone(self, key: str, data: Json) -> None:
+        """Keeps the previous state during an outage. Raises if only this value cannot be read."""
+        request = replace(read_request(key), max_bytes=self.max_bytes, retry_for=READ_SECONDS)
+        request.cancellation = self.cancellation
+        is_at_fault = data.get("corrupt", False)
+        while True:
             try:
                 self.store(key, self.despite_rotation(lambda: read(self.cluster, key, request)))
-            except KadmosError as error:
-                self.omit(data, error, unread=data)
-                self.reread_at = Deadline.after(REREAD_SECONDS)
+                return
+            except TimedOutError as error:
+                if is_at_fault:
+                    raise
+                LOG.warning("The mirror is out of date for %s: %s", key, error)
+            request.first_timeout = math.inf
+            is_at_fault = self.has_quorum(request)  # an outage may just have ended, so another read follows
+            if not is_at_fault and self.is_synced:  # a load of all keys has no previous state, and waits instead
+                break
+        with self.mutex:
+            self.unread.pop(key, None)
+            self.unread[key] = data
+        self.reread_at = Deadline.after(READ_SECONDS)
+
+    def has_quorum(self, get: Request) -> bool:
+        """Reads a key without its value. Unlike HEAD, this gets the details of an error."""
+        try:
+            response = self.cluster.send(replace(get, headers={"If-None-Match": "*"}, accept=[304, 404, 503]))
+        except TimedOutError:
+            return False
+        return response.status != 503 or bool(response.problem().get("corrupt"))
 
     def omit(self, data: Json, reason: KadmosError, unread: Json | None = None) -> None:
         LOG.warning("The mirror omits the value of %s: %s", data["key"], reason)
