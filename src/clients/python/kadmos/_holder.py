@@ -8,6 +8,7 @@ import sys
 import threading
 from collections.abc import Iterator
 from contextvars import ContextVar
+from itertools import takewhile
 from types import FrameType
 
 from ._acquisition import LAST_REQUEST, Acquisition
@@ -49,6 +50,9 @@ class Holder:
                 raise invalid(f"deadlock: another task of this event loop uses the lock {self._key}; use `async with`")
         self.caller = caller
         self._frame = next((frame for frame in _stack(caller) if not _enters_for_its_caller(frame)), None)
+        helpers = {frame.f_code.co_name for frame in takewhile(_enters_for_its_caller, _stack(caller))}
+        if helpers & {"enter_context", "enter_async_context"}:  # an ExitStack can be handed to another thread or task
+            self._frame, self._loop = None, None if blocks_thread else self._loop
         _enclosing.set((*enclosing, self))
         active.add(self)
 

@@ -120,10 +120,24 @@ class Locks(unittest.IsolatedAsyncioTestCase):
                 self.fail("entered")
 
     def test_nesting_is_an_error(self):
-        with contextlib.ExitStack() as stack:
-            stack.enter_context(self.lock)
+        with self.lock:
             with self.assertRaisesRegex(kadmos.KadmosError, "not reentrant"), self.lock:
                 self.fail("entered")
+
+    def test_a_caller_waits_for_a_lock_that_it_has_handed_to_a_thread(self):
+        with contextlib.ExitStack() as stack:
+            first = stack.enter_context(db.lock(self.key, TTL))
+            threading.Timer(0.2, stack.pop_all().close).start()
+        with self.lock as second:
+            self.assertGreater(second.fence, first.fence)
+
+    async def test_a_task_waits_for_a_lock_that_it_has_handed_on(self):
+        self.test_a_caller_waits_for_a_lock_that_it_has_handed_to_a_thread()
+        stack = contextlib.AsyncExitStack()
+        await stack.enter_async_context(db.lock(self.key, TTL))
+        worker = asyncio.create_task(stack.aclose())
+        async with self.lock:
+            await worker
 
     def test_a_function_may_return_a_listing_for_another_holder(self):
         db.put("python/jobs/1", "")
