@@ -136,23 +136,23 @@ public final class KadmosClient implements AutoCloseable {
 
     /** Reads a key with a value of at most 64 MiB; empty if the key does not exist. */
     public Optional<Entry> get(String key) {
-        return translating(() -> Entry.read(nodes, key));
+        return call(() -> Entry.read(nodes, key));
     }
 
     /** Stores a text in UTF-8, and returns the new ETag. */
     public String put(String key, String value, WriteOption... options) {
-        return translating(() -> put(putRequest(key, Operation.TEXT, options), constant(Request.utf8(value))));
+        return call(() -> put(putRequest(key, Operation.TEXT, options), constant(Request.utf8(value))));
     }
 
     /** Stores bytes, and returns the new ETag. */
     public String put(String key, byte[] value, WriteOption... options) {
-        return translating(() -> put(putRequest(key, Operation.BINARY, options), constant(value.clone())));
+        return call(() -> put(putRequest(key, Operation.BINARY, options), constant(value.clone())));
     }
 
     /** Stores a value of any size without holding it in memory, and returns the new ETag. */
     public String upload(String key, Source value, WriteOption... options) {
         try (Upload upload = new Upload(nodes, value)) {
-            return translating(() -> put(putRequest(key, Operation.BINARY, options).unlimited(), upload::nextAttempt));
+            return call(() -> put(putRequest(key, Operation.BINARY, options).unlimited(), upload::nextAttempt));
         }
     }
 
@@ -185,7 +185,7 @@ public final class KadmosClient implements AutoCloseable {
 
     /** Deletes a key, which need not exist. */
     public void delete(String key, WriteOption... options) {
-        translating(() -> nodes.send(write("DELETE", key, WriteOption.fields(options)),
+        call(() -> nodes.send(write("DELETE", key, WriteOption.fields(options)),
                 response -> response.confirmedBy("Kadmos-Replicas").status()));
     }
 
@@ -195,12 +195,12 @@ public final class KadmosClient implements AutoCloseable {
      * @return the sum; empty if the amount was added, but the response was lost and the key has changed since
      */
     public OptionalLong add(String key, long amount) {
-        return translating(() -> add(Request.ofKey("POST", key), amount));
+        return call(() -> add(Request.ofKey("POST", key), amount));
     }
 
     /** Like {@link #add(String, long)}, with a TTL that applies only if the addition creates the key. */
     public OptionalLong add(String key, long amount, Duration initialTtl) {
-        return translating(
+        return call(
                 () -> add(Request.ofKey("POST", key).parameter("initialTtl", Request.text(initialTtl)), amount));
     }
 
@@ -210,14 +210,14 @@ public final class KadmosClient implements AutoCloseable {
      * whenever another client has changed the key in between, so it must have no side effects.
      */
     public String update(String key, Function<Optional<String>, String> function) {
-        return new String(translating(() -> new Update(nodes, key, Operation.TEXT)
+        return new String(call(() -> new Update(nodes, key, Operation.TEXT)
                 .run(current -> Request.utf8(result(function.apply(current.map(Entry::text)))))),
                 StandardCharsets.UTF_8);
     }
 
     /** Like {@link #update}, for a binary value. */
     public byte[] updateBytes(String key, Function<Optional<byte[]>, byte[]> function) {
-        return translating(() -> new Update(nodes, key, Operation.BINARY)
+        return call(() -> new Update(nodes, key, Operation.BINARY)
                 .run(current -> result(function.apply(current.map(Entry::bytes)))));
     }
 
@@ -235,12 +235,12 @@ public final class KadmosClient implements AutoCloseable {
      * @return the map as it was stored
      */
     public Map<String, String> updateAll(List<String> keys, Consumer<Map<String, String>> function) {
-        return translating(() -> new MultiKeyUpdate(nodes, null, keys).run(function));
+        return call(() -> new MultiKeyUpdate(nodes, null, keys).run(function));
     }
 
     /** Like {@link #updateAll(List, Consumer)}, guarded by a lock as in {@link #transact(Lock, List)}. */
     public Map<String, String> updateAll(Lock guard, List<String> keys, Consumer<Map<String, String>> function) {
-        return translating(() -> new MultiKeyUpdate(nodes, guard.lease(), keys).run(function));
+        return call(() -> new MultiKeyUpdate(nodes, guard.lease(), keys).run(function));
     }
 
     /**
@@ -252,7 +252,7 @@ public final class KadmosClient implements AutoCloseable {
      *     operation; no operation is applied then
      */
     public List<Operation.Result> transact(List<Operation> operations) {
-        return translating(() -> Transaction.run(nodes, null, List.copyOf(operations)));
+        return call(() -> Transaction.run(nodes, null, List.copyOf(operations)));
     }
 
     /**
@@ -262,7 +262,7 @@ public final class KadmosClient implements AutoCloseable {
      * @throws KadmosException with status 412 and the type {@code /problems/lock-lost} if the lock is lost or closed
      */
     public List<Operation.Result> transact(Lock guard, List<Operation> operations) {
-        return translating(() -> Transaction.run(nodes, guard.lease(), List.copyOf(operations)));
+        return call(() -> Transaction.run(nodes, guard.lease(), List.copyOf(operations)));
     }
 
     /** The keys with a prefix, in byte order. The stream reads pages as it is consumed, and need not be closed. */
@@ -283,7 +283,7 @@ public final class KadmosClient implements AutoCloseable {
     /** Like {@link #list(String)}, between bounds. */
     public Stream<Entry> list(KeyRange range) {
         return Listing.withValues(nodes, range)
-                .flatMap(fields -> translating(() -> Entry.of(nodes, fields.text("key"), fields)).stream());
+                .flatMap(fields -> call(() -> Entry.of(nodes, fields.text("key"), fields)).stream());
     }
 
     /**
@@ -292,7 +292,7 @@ public final class KadmosClient implements AutoCloseable {
      * effect in their order. A put has at most 1 MiB.
      */
     public List<Operation.Result> batch(List<Operation> operations) {
-        return translating(() -> Batch.run(nodes, List.copyOf(operations)));
+        return call(() -> Batch.run(nodes, List.copyOf(operations)));
     }
 
     /**
@@ -345,6 +345,10 @@ public final class KadmosClient implements AutoCloseable {
         exchanges.close();
     }
 
+    private <T> T call(Supplier<T> work) {
+        return translating(() -> nodes.asOneCall(work));
+    }
+
     private OptionalLong add(Request request, long amount) {
         return nodes.send(request.parameter("add", Long.toString(amount)).idempotent(),
                 response -> response.confirmedBy("Kadmos-Version").status() == 200
@@ -382,6 +386,7 @@ public final class KadmosClient implements AutoCloseable {
         private Supplier<Optional<String>> token = Optional::empty;
         private @Nullable Supplier<SSLContext> tls;
         private Duration retryFor = DEFAULT_RETRY_TIME;
+        private @Nullable Duration callTimeout;
 
         private Builder(List<String> urls, OptionNames names) {
             this.names = names;
@@ -414,7 +419,7 @@ public final class KadmosClient implements AutoCloseable {
 
         /**
          * Sets how long a request is repeated after its first temporary failure. The default is 30 seconds. With zero,
-         * each node is still tried once.
+         * each node is still tried once. To limit a whole call, use {@link #callTimeout}.
          *
          * @throws IllegalArgumentException unless the time is between zero and nine minutes
          */
@@ -423,6 +428,20 @@ public final class KadmosClient implements AutoCloseable {
                 throw new IllegalArgumentException("retryFor must be between zero and nine minutes, not " + time);
             }
             retryFor = time;
+            return this;
+        }
+
+        /**
+         * Limits each call with all its requests and retries, and each page of a listing. The limit does not apply to
+         * locks and mirrors. By default, there is none.
+         *
+         * @throws IllegalArgumentException unless the time is positive
+         */
+        public Builder callTimeout(Duration time) {
+            if (time.isNegative() || time.isZero()) {
+                throw new IllegalArgumentException("callTimeout must be positive, not " + time);
+            }
+            callTimeout = time;
             return this;
         }
 
@@ -437,7 +456,7 @@ public final class KadmosClient implements AutoCloseable {
                     : new Exchanges(tls, token, names);
             return new KadmosClient(exchanges,
                     new Nodes(urls, exchanges, retryFor, warning -> LOG.log(Logger.Level.DEBUG, warning))
-                            .retryingRefusals().withClock(clock));
+                            .retryingRefusals().withClock(clock).withCallTimeout(callTimeout));
         }
 
         /** A failure here must not hide that an earlier attempt may have been applied, nor show the token. */

@@ -42,7 +42,7 @@ final class Listing extends Spliterators.AbstractSpliterator<Json> {
     @Override
     public boolean tryAdvance(Consumer<? super Json> action) {
         while (!page.hasNext() && !isLastPage) {
-            KadmosException.translating(this::readPage);
+            KadmosException.translating(() -> nodes.asOneCall(this::readPage));
         }
         if (!page.hasNext()) {
             return false;

@@ -3,6 +3,7 @@ package io.kadmos.client.internal;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a value of any size. A broken download continues at the same version and position, on any node. */
@@ -24,8 +25,10 @@ public final class Download {
     /** Passes on the first response for its headers, and then each block with its length. */
     public static void run(Nodes nodes, String key, Consumer<Response> start, ObjIntConsumer<byte[]> blocks) {
         Download download = new Download(start, blocks);
-        nodes.resume(() -> Request.ofKey("GET", key).quick().slow().unlimited().header("If-Match", download.version)
-                .header("Range", download.written == 0 ? null : "bytes=" + download.written + "-"), download::copy);
+        Supplier<Request> requests = () -> Request.ofKey("GET", key).quick().slow().unlimited()
+                .header("If-Match", download.version)
+                .header("Range", download.written == 0 ? null : "bytes=" + download.written + "-");
+        nodes.asOneCall(() -> nodes.resume(requests, download::copy));
     }
 
     private long copy(Response response) throws IOException {

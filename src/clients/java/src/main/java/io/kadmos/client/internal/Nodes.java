@@ -53,6 +53,7 @@ public final class Nodes {
     private final Permits renewals = new Permits();
     private final Permits backupRenewals = new Permits();
     private final FirstAttempts firstAttempts = new FirstAttempts();
+    private volatile CallLimit callLimit = new CallLimit(null);
     private volatile InstantSource clock = InstantSource.system();
     /** The index of the node at which the next call begins. */
     private volatile int preferred;
@@ -100,6 +101,16 @@ public final class Nodes {
     public Nodes withClock(InstantSource replacement) {
         clock = replacement;
         return this;
+    }
+
+    /** Sets the time for the work of {@link #asOneCall}, or no limit. */
+    public Nodes withCallTimeout(@Nullable Duration time) {
+        callLimit = new CallLimit(time);
+        return this;
+    }
+
+    public <T> T asOneCall(Supplier<T> work) {
+        return callLimit.within(work);
     }
 
     public Deadline deadlineAfter(Duration duration) {
@@ -277,6 +288,7 @@ public final class Nodes {
         private final Map<String, String> failures = new LinkedHashMap<>();
         private final Set<String> tooOld = new HashSet<>();
         private final Deadline calledAt = Deadline.after(Duration.ZERO);
+        private final Deadline limit = callLimit.deadline();
         private long firstFailureNanos;
         private int current;
         private int failedAttempts;
@@ -387,7 +399,7 @@ public final class Nodes {
         }
 
         private Deadline deadline(Request request) {
-            return window == null ? request.deadline() : request.deadline().orEarlier(window);
+            return request.deadline().orEarlier(window == null ? limit : limit.orEarlier(window));
         }
 
         /** Selects the next node, and pauses after each round. @throws ClientFailure if no retry is left */
