@@ -4,12 +4,12 @@ import { createInterface } from 'node:readline';
 import { inspect } from 'node:util';
 import { Client, KadmosError } from 'kadmos-client';
 
-const db = new Client({ retryFor: Number(process.env.RETRY_FOR), tokenFile: process.env.TOKEN_FILE });
+const newClient = () => new Client({ retryFor: Number(process.env.RETRY_FOR), tokenFile: process.env.TOKEN_FILE });
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const input = async () => (await lines.next()).value;
 const show = entry => !entry ? 'absent' : entry.hasValue ? entry.text : 'omitted';
 const hex = bytes => Buffer.from(bytes).toString('hex');
-let copy, latest, started;
+let db = newClient(), copy, latest, started;
 
 async function serve(guard) {
   for (let line; (line = await input()) !== 'unlock';) {
@@ -75,6 +75,11 @@ const run = (guard, command, key, a, b) => ({
   },
   'print': async () => inspect(await db.get(key), { breakLength: Infinity, compact: true }),
   'start-puts': () => start(a, index => db.put(key + index, 'v')),
+  'start-adds': () => start(a, () => db.add(key, 1)),
+  'new-client': () => {
+    db = newClient();
+    return 'ok';
+  },
   'start-locks': () => start(a, () => db.lock(key, 3600, () => {})),
   'join': async () => (await started).filter(call => call.status === 'fulfilled').length,
 })[command]();

@@ -8,8 +8,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 import kadmos
 
-db = kadmos.Client(retry_for=int(os.environ["RETRY_FOR"]), token_file=os.environ.get("TOKEN_FILE"))
 started = []
+
+
+def new_client():
+    global db
+    db = kadmos.Client(retry_for=int(os.environ["RETRY_FOR"]), token_file=os.environ.get("TOKEN_FILE"))
+    return "ok"
 
 
 def serve(guard=None):
@@ -58,6 +63,8 @@ def run(guard, command, key=None, a=None, b=None):
         "close-mirror": close_mirror,
         "print": lambda: db.get(key),
         "start-puts": lambda: start(int(a), lambda index: db.put(f"{key}{index}", "v")),
+        "start-adds": lambda: start(int(a), lambda index: db.add(key)),
+        "new-client": new_client,
         "start-locks": lambda: start(int(a), db.lock(key, 3600)(lambda index: None)),
         "join": lambda: sum(call.exception() is None for call in started),
     }
@@ -120,8 +127,9 @@ def close_mirror():
 
 def start(count, call):
     threads = ThreadPoolExecutor(count)
-    started.extend(threads.submit(call, index) for index in range(count))
+    started[:] = [threads.submit(call, index) for index in range(count)]
     return "ok"
 
 
+new_client()
 serve()

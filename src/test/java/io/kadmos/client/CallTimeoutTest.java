@@ -49,7 +49,7 @@ final class CallTimeoutTest {
     void doesNotEndTheWaitForALock() {
         node.use(exchange -> {
             Thread.sleep(600);
-            exchange.respond(423, "text/plain", "another holder");
+            exchange.respond(423, "text/plain\r\nKadmos-Ticket: 7", "another holder");
         });
         assertThat(client.tryLock("k", Duration.ofHours(1), Duration.ofSeconds(1))).isEmpty();
     }

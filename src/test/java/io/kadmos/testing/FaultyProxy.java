@@ -196,6 +196,13 @@ public final class FaultyProxy implements AutoCloseable {
                     + "\r\nContent-Length: " + text.length() + "\r\n\r\n" + text).getBytes(ISO_8859_1));
         }
 
+        /** Begins a stream instead of the node, and then stays silent. Each header must end with a line break. */
+        public void stream(String headers, String events) throws IOException {
+            client.getOutputStream().write(("HTTP/1.1 200 \r\nConnection: close\r\nContent-Type: text/event-stream\r\n"
+                    + headers + "\r\n" + events).getBytes(ISO_8859_1));
+            staySilent();
+        }
+
         /** Breaks the client's connection. The request can still be delivered. */
         public void hangUp() throws IOException {
             client.close();

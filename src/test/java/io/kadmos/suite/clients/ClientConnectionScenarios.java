@@ -31,9 +31,9 @@ import io.kadmos.testing.FaultyProxy;
 abstract class ClientConnectionScenarios extends ClientLockScenarios {
 
     static final String ETAG = "[0-9a-f]{32}";
+    static final String CONFIRMATION = "text/plain\r\nKadmos-Version: 1\r\nKadmos-Replicas: 3";
 
     private static final int MAX_REQUESTS = 64;
-    private static final String CONFIRMATION = "text/plain\r\nKadmos-Version: 1\r\nKadmos-Replicas: 3";
 
     @Test
     void callsShareAConnection() {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -18,7 +19,7 @@ import io.kadmos.client.WriteOption;
 import io.kadmos.testing.FaultyProxy;
 
 /** What every client must do. Each scenario runs in all three languages, through a {@link ClientDriver}. */
-abstract class ClientScenarios extends ClientConnectionScenarios {
+abstract class ClientScenarios extends ClientFailoverScenarios {
 
     private static final String CONFLICT = "error 412 /problems/precondition-failed false ";
     private static final String TOO_OLD = "error 0 /client/node-too-old false ";
@@ -212,17 +213,16 @@ abstract class ClientScenarios extends ClientConnectionScenarios {
     @Test
     void aMirrorSkipsToTheLatestStateAndCanBeClosedWhileItWaits() {
         inEachLanguage(it -> {
-            AtomicInteger largeReads = new AtomicInteger();
+            List<FaultyProxy.Exchange> requests = new CopyOnWriteArrayList<>();
             ClientDriver client = it.connect(it.proxy(0, exchange -> {
-                largeReads.addAndGet(exchange.is("/large") ? 1 : 0);
+                requests.add(exchange);
                 exchange.forward();
             }).url());
             assertThat(client.run("mirror", it.key(""))).isEqualTo("0");
             IntStream.range(0, 10).forEach(i -> direct.put(it.key("large"), "outdated " + i));
-            for (int version = 1; version <= 2; version++) {
-                int reads = largeReads.get();
-                direct.put(it.key("large"), "x".repeat(70_000));
-                await().atMost(TIMEOUT).until(() -> largeReads.get() > reads);
+            for (String key : List.of(it.key("large"), it.key("later"))) {
+                direct.put(key, "x".repeat(70_000));
+                await().atMost(TIMEOUT).until(() -> requests.stream().anyMatch(request -> request.is(key)));
             }
             assertThat(client.run("next", it.key("large")).length()).isEqualTo(70_000);
             assertThat(client.run("close-mirror")).isEqualTo("ok");
