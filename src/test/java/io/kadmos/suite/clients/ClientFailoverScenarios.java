@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
         return List.of(started("aSmallCallLeavesASilentNodeEarly", this::aSmallCallLeavesASilentNodeEarly),
                 started("aLockWithAShortWaitTriesAnotherNode", this::aLockWithAShortWaitTriesAnotherNode),
                 started("aSlowClusterGetsOneExtraRequest", this::aSlowClusterGetsOneExtraRequest),
+                started("theRetryOfAShortAttemptPassesQueuedCalls", this::theRetryOfAShortAttemptPassesQueuedCalls),
                 started("otherCallsAndAReleaseWaitForASlowNode", this::otherCallsAndAReleaseWaitForASlowNode),
                 started("aMirrorLeavesASilentNodeBehindOneUrl", this::aMirrorLeavesASilentNodeBehindOneUrl),
                 started("aMirrorWaitsForTheHeartbeatOfAnOlderNode", this::aMirrorWaitsForTheHeartbeatOfAnOlderNode),
@@ -85,6 +87,21 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
             assertThat(client.run(command)).isEqualTo("1");
         }
         assertThat(requests).hasValueLessThanOrEqualTo(5);
+    }
+
+    private void theRetryOfAShortAttemptPassesQueuedCalls(Run it) throws Exception {
+        Set<String> arrived = ConcurrentHashMap.newKeySet();
+        CompletableFuture<Integer> beforeFirstRetry = new CompletableFuture<>();
+        try (ClientDriver client = it.connect(it.proxy(0, exchange -> {
+            if (!arrived.add(exchange.header("Idempotency-Key"))) {
+                beforeFirstRetry.complete(arrived.size());
+            }
+            exchange.staySilent();
+        }).url())) {
+            client.run("start-puts", "k", "400");
+            await().atMost(TIMEOUT).until(beforeFirstRetry::isDone);
+            assertThat(beforeFirstRetry.join()).isLessThan(300);
+        }
     }
 
     private void otherCallsAndAReleaseWaitForASlowNode(Run it) throws Exception {

@@ -222,7 +222,12 @@ public final class Nodes {
 
     /** Builds a new request for each attempt, so that it can continue where the previous attempt ended. */
     public <T> T resume(Supplier<Request> requests, Handler<T> handler) {
-        return new Call().run(requests, handler);
+        Call call = new Call();
+        try {
+            return call.run(requests, handler);
+        } finally {
+            call.releasePermit();
+        }
     }
 
     /** Sleeps. @throws ClientFailure if the thread is interrupted */
@@ -299,6 +304,7 @@ public final class Nodes {
         private boolean mayBeApplied;
         /** Until when nodes recognize a retry of the first attempt that may have been applied. */
         private @Nullable Deadline window;
+        private @Nullable Permits permit;
 
         <T> T run(Supplier<Request> requests, Handler<T> handler) {
             while (true) {
@@ -308,6 +314,10 @@ public final class Nodes {
                 } catch (ClientFailure failure) {
                     throw withOutcome(failure, request);
                 } catch (IOException e) {
+                    // Otherwise all queued calls would be abandoned before a retry shows that the cluster is slow.
+                    if (!(e instanceof Attempt.Abandoned)) {
+                        releasePermit();
+                    }
                     prepareRetry(request, e);
                 }
             }
@@ -324,14 +334,20 @@ public final class Nodes {
         private <T> T attemptInTurn(Request request, Handler<T> handler) throws IOException {
             Permits permits = request.permits().orElse(calls);
             requireActive();
-            permits.acquire(deadline(request), calledAt, retryFor.plus(request.idleLimit()));
-            try {
-                if (failedAttempts == 0) {
-                    current = preferred;
-                }
-                return attempt(request, response -> handle(response, handler, permits));
-            } finally {
-                permits.release();
+            if (permit == null) {
+                permits.acquire(deadline(request), calledAt, retryFor.plus(request.idleLimit()));
+                permit = permits;
+            }
+            if (failedAttempts == 0) {
+                current = preferred;
+            }
+            return attempt(request, response -> handle(response, handler, permits));
+        }
+
+        void releasePermit() {
+            if (permit != null) {
+                permit.release();
+                permit = null;
             }
         }
 
