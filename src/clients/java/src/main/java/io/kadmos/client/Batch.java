@@ -127,7 +127,7 @@ final class Batch {
         }
         isUnanswered = false;
         if (reason != null) {
-            throw new Response.Unavailable(reason, true, worst, Duration.ZERO); // each line has recorded its own outcome
+            throw new Response.Unavailable(reason, true, worst, Duration.ZERO); // each line has its own outcome
         }
         return true;
     }

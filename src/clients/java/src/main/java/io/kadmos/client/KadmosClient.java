@@ -91,8 +91,8 @@ public final class KadmosClient implements AutoCloseable {
         if (urls.length == 0) {
             throw new IllegalArgumentException("there must be at least one URL");
         }
-        return configuring(
-                () -> new Builder(Stream.of(urls).map(url -> Nodes.checked(url.strip(), NAMES)).toList(), NAMES));
+        return configuring(() -> new Builder(
+                Stream.of(urls).map(url -> Environment.checkedUrl(url.strip(), NAMES)).toList(), NAMES));
     }
 
     /** A client with the default options, as from {@link #builderFromEnvironment()}. */

@@ -1,5 +1,7 @@
 package io.kadmos.client.internal;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +18,11 @@ public record Environment(Function<String, Optional<String>> variables, OptionNa
 
     public static final String DEFAULT_URL = "http://localhost:8080";
 
-    /** The {@linkplain Nodes#checked checked} URLs, of which there is at least one. */
+    /** The {@linkplain #checkedUrl checked} URLs, of which there is at least one. */
     public List<String> urls(@Nullable String option) {
         String all = Optional.ofNullable(option).or(() -> variables.apply("KADMOS_URL")).orElse(DEFAULT_URL);
         List<String> urls = Stream.of(all.split(",")).map(String::strip).filter(url -> !url.isEmpty())
-                .map(url -> Nodes.checked(url, names)).toList();
+                .map(url -> checkedUrl(url, names)).toList();
         if (urls.isEmpty()) {
             throw ClientFailure.invalid(names.url() + " must name at least one node");
         }
@@ -39,5 +41,21 @@ public record Environment(Function<String, Optional<String>> variables, OptionNa
 
     private @Nullable Path file(@Nullable Path option, String variable) {
         return option != null ? option : variables.apply(variable).map(Path::of).orElse(null);
+    }
+
+    /** Returns the URL without a final slash. It may have a path, under which a proxy serves the API. */
+    public static String checkedUrl(String url, OptionNames names) {
+        if (url.contains("@")) {
+            throw ClientFailure.invalid("a URL must not contain credentials; use " + names.token());
+        }
+        try {
+            URI uri = new URI(url);
+            if (url.matches("(?i)https?://[^?#]+") && uri.getHost() != null && uri.getPort() <= 0xffff) {
+                return url.replaceFirst("/+$", "");
+            }
+        } catch (URISyntaxException e) { // reported below
+        }
+        throw ClientFailure
+                .invalid("a URL must have the form http://host:8080 or https://host:8080, not \"" + url + "\"");
     }
 }

@@ -3,9 +3,6 @@ package io.kadmos.client.internal;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.http.HttpConnectTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -22,7 +19,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.format.Json;
@@ -67,28 +63,12 @@ public final class Nodes {
         T handle(Response response) throws IOException;
     }
 
-    /** A client of the nodes at these {@link #checked} URLs, which reports each new reason for a retry. */
+    /** A client of {@linkplain Environment#checkedUrl checked} URLs, which reports each new reason for a retry. */
     public Nodes(List<String> urls, Exchanges exchanges, Duration retryFor, Consumer<String> warnings) {
         this.urls = urls;
         this.exchanges = exchanges;
         this.retryFor = retryFor;
         this.warnings = warnings;
-    }
-
-    /** Returns the URL without a final slash. It may have a path, under which a proxy serves the API. */
-    public static String checked(String url, OptionNames names) {
-        if (url.contains("@")) {
-            throw ClientFailure.invalid("a URL must not contain credentials; use " + names.token());
-        }
-        try {
-            URI uri = new URI(url);
-            if (url.matches("(?i)https?://[^?#]+") && uri.getHost() != null && uri.getPort() <= 0xffff) {
-                return url.replaceFirst("/+$", "");
-            }
-        } catch (URISyntaxException e) { // reported below
-        }
-        throw ClientFailure
-                .invalid("a URL must have the form http://host:8080 or https://host:8080, not \"" + url + "\"");
     }
 
     /** Also retries if no node has accepted a connection yet. A new pod may have no network for several seconds. */
@@ -204,7 +184,7 @@ public final class Nodes {
             try {
                 exchanges.send(url, request, new Attempt(request.idleLimit(), request.deadline(), clock), handler);
             } catch (IOException e) {
-                failed.accept(url, describe(e));
+                failed.accept(url, IoFailures.describe(e, exchanges.names()));
             } catch (ClientFailure e) {
                 failed.accept(url, ClientFailure.describe(e));
             }
@@ -259,31 +239,6 @@ public final class Nodes {
         if (status < 500 && status != 429) {
             roots.add(url);
         }
-    }
-
-    private static boolean isNotApplied(IOException failure, Attempt attempt) {
-        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException
-                || failure instanceof SSLHandshakeException
-                || (failure instanceof Attempt.Abandoned && attempt.retryWindow() == null)
-                || (failure instanceof Response.Unavailable unavailable && unavailable.isNotApplied());
-    }
-
-    private String describe(IOException failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        if (root instanceof UnresolvedAddressException) {
-            return "unknown host";
-        }
-        if (failure instanceof SSLException) {
-            return ClientFailure.describe(root).contains("plaintext connection")
-                    ? "the port does not use TLS, so the URL must begin with http://"
-                    : "TLS failed (see " + exchanges.names().tls() + "): " + ClientFailure.describe(root);
-        }
-        return failure instanceof ConnectException
-                ? "cannot connect (is a node running there?)"
-                : ClientFailure.describe(failure);
     }
 
     /** The attempts of one request. */
@@ -362,7 +317,7 @@ public final class Nodes {
                     return handler.handle(response);
                 });
             } catch (IOException e) {
-                if (request.isWrite() && !isNotApplied(e, attempt)) {
+                if (request.isWrite() && !IoFailures.isNotApplied(e, attempt)) {
                     mayBeApplied = true;
                     window = window == null && request.isIdempotent() ? attempt.retryWindow() : window;
                 }
@@ -437,7 +392,7 @@ public final class Nodes {
                 retryAfter = Duration.ZERO;
             }
             if (!mayRetry || deadline(request).hasPassed()) {
-                failures.putIfAbsent(url, describe(failure));
+                failures.putIfAbsent(url, IoFailures.describe(failure, exchanges.names()));
                 ClientFailure last = new ClientFailure(0, tooOld.containsAll(urls) ? ClientFailure.NODE_TOO_OLD : "",
                         failures.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
                                 .collect(Collectors.joining("; ")));
@@ -462,7 +417,7 @@ public final class Nodes {
             } else if (failure instanceof Response.Unavailable unavailable) {
                 retryAfter = unavailable.retryAfter().compareTo(left) < 0 ? unavailable.retryAfter() : left;
             }
-            String reason = describe(failure);
+            String reason = IoFailures.describe(failure, exchanges.names());
             String previous = failures.put(url, reason);
             boolean mayRetry = !deadline(request).hasPassed() && !tooOld.containsAll(urls)
                     && (!failures.keySet().containsAll(urls)
