@@ -24,6 +24,7 @@ final class ChangedValues {
     /** The keys whose last event was newer than its change. Another change follows for each, so they are few. */
     private final Set<Key> ahead = new HashSet<>();
     private long notBefore;
+    private boolean hasListed;
 
     ChangedValues(SharedReads reads, Principal principal) {
         this.reads = reads;
@@ -33,16 +34,20 @@ final class ChangedValues {
 
     /** Excludes all reads so far, because the client has received a listing that may be newer. */
     void listed() {
+        hasListed = true;
         notBefore = reads.now();
     }
 
     /**
      * The event for a change, whose state may be newer than the change. It has no body if the value is too large or
      * cannot be read now. It is empty if the key has since been removed or created again, which a later change reports.
+     *
+     * @throws Problem if the read fails, and the client may already have a newer state. The stream must end then; a
+     *     resumed one begins with the latest state of the key
      */
     Optional<KeyChange> eventOf(KeyChange change) {
         Found changed = change.value();
-        boolean mayBeOutdated = ahead.remove(change.key());
+        boolean mayBeOutdated = ahead.contains(change.key());
         if (!mayBeOutdated && (changed == null || changed.bytes() > ListedValues.MAX_VALUE_BYTES)) {
             return Optional.of(change);
         }
@@ -50,11 +55,16 @@ final class ChangedValues {
         try {
             current = reads.read(change.key(), changed == null ? null : changed.version(), notBefore);
         } catch (Problem e) {
+            if (mayBeOutdated || hasListed) {
+                throw e;
+            }
             LOG.debug("omitting the value of a change event: {}", e.getMessage());
             return Optional.of(change);
         }
         principal.require(Action.READ, change.key());
-        if (current.isPresent() && (changed == null || !current.get().version().equals(changed.version()))) {
+        if (current.map(Found::version).equals(Optional.ofNullable(changed).map(Found::version))) {
+            ahead.remove(change.key());
+        } else if (current.isPresent()) {
             ahead.add(change.key());
         }
         return changed == null

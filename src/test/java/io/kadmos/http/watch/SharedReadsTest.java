@@ -89,6 +89,23 @@ final class SharedReadsTest {
     }
 
     @Test
+    void endsTheStreamInsteadOfSendingAChangeThatMayBeOlderThanItsLastEvent() {
+        store = () -> found(5);
+        assertThat(first.eventOf(put(1))).contains(put(5));
+        store = () -> null;
+        assertThat(first.eventOf(put(2))).isEmpty();
+        second.listed();
+        store = () -> {
+            throw new Problem(Problem.Kind.NOT_APPLIED, "no quorum");
+        };
+
+        assertThatThrownBy(() -> first.eventOf(put(3))).hasMessage("no quorum");
+        assertThatThrownBy(() -> first.eventOf(DELETE)).hasMessage("no quorum");
+        assertThatThrownBy(() -> second.eventOf(put(3))).hasMessage("no quorum");
+        assertThat(stream().eventOf(put(5))).as("of a resumed stream").contains(put(5));
+    }
+
+    @Test
     void sharesAFailureOnlyWithTheStreamsThatWaitedForIt() throws InterruptedException {
         Thread other = new Thread(() -> second.eventOf(put(1)));
         store = () -> {
