@@ -18,11 +18,13 @@ import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.KeyAudit;
@@ -113,10 +115,18 @@ public final class LockService {
         }
     }
 
-    /** Whether an acquisition with this idempotency key was applied, or may have been. */
+    /**
+     * Whether an acquisition with this idempotency key was applied, or may have been.
+     *
+     * @throws Problem if the replicas cannot be asked
+     */
     public boolean mayBeRetry(Requester requester, Key key, WriteOptions options) {
-        return store.earlierOutcome(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK, options,
-                new Write.Delete())) != null;
+        WriteOutcome earlier = store.earlierOutcome(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK, options,
+                new Write.Delete()));
+        if (earlier instanceof NotApplied(var cause)) {
+            throw Outcomes.notApplied(cause);
+        }
+        return earlier != null;
     }
 
     /** Acquires a lock for the holder that a value identifies. */

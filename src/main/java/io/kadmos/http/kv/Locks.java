@@ -68,8 +68,8 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
             LockWaits.Attempt attempt = () -> wantsLease
                     ? acquireLease(exchange, key, lock, options)
                     : locks.acquire(exchange.requester(), key, lock, options);
-            Reserved<LockService.Result> result = mayWait && !locks.mayBeRetry(exchange.requester(), key, options)
-                    ? waits.acquire(exchange, key, holder.get(), attempt)
+            Reserved<LockService.Result> result = mayWait
+                    ? waits.acquire(exchange, key, holder.get(), options, attempt)
                     : attempt.run();
             if (result.get() instanceof LockService.Absent) { // it is another waiter's turn
                 exchange.response().setHeader("Cache-Control", "no-store");

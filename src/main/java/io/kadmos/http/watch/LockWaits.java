@@ -29,6 +29,7 @@ import io.kadmos.service.LockService.Result;
 import io.kadmos.service.LockTickets;
 import io.kadmos.service.api.RequestActivity;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
 
@@ -78,9 +79,9 @@ public final class LockWaits {
 
     /**
      * Returns the grant. If the time is up first, it sets the ticket on the response and returns the state of the lock,
-     * which may be absent while it is another waiter's turn.
+     * which may be absent while it is another waiter's turn. A failure of the cluster has the ticket too.
      */
-    public Reserved<Result> acquire(Exchange exchange, Key key, Bytes holder, Attempt attempt) throws IOException {
+    public Reserved<Result> acquire(Exchange exchange, Key key, Bytes holder, WriteOptions options, Attempt attempt) throws IOException {
         long untilNanos = System.nanoTime()
                 + LongPolls.timeout(new Query(exchange.request().getQueryString())).toNanos();
         long ticket = ticketOf(exchange.request());
@@ -88,11 +89,16 @@ public final class LockWaits {
         LockQueue queue = queues.merge(key, new InUse(new LockQueue(key, tickets), 1),
                 (used, _) -> new InUse(used.queue, used.requests + 1)).queue;
         try (Waiter waiter = new Waiter(exchange, key, holder, attempt, queue, ticket)) {
-            Reserved<Result> result = waiter.run(untilNanos);
+            Reserved<Result> result = waiter.run(options, untilNanos);
             if (!(result.get() instanceof LockService.Done)) {
                 exchange.response().setHeader(TICKET, Long.toString(ticket));
             }
             return result;
+        } catch (Problem problem) {
+            if (problem.status() >= 500) {
+                exchange.response().setHeader(TICKET, Long.toString(ticket));
+            }
+            throw problem;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the wait for a lock was interrupted");
@@ -108,7 +114,7 @@ public final class LockWaits {
             return tickets.issue();
         }
         if (!TICKET_FORM.matcher(given).matches()) {
-            throw Problem.invalid(Problem.Kind.BAD_REQUEST, TICKET, given, "the " + TICKET + " header of a 423");
+            throw Problem.invalid(Problem.Kind.BAD_REQUEST, TICKET, given, "the " + TICKET + " header of a response");
         }
         return Math.min(Long.parseLong(given), tickets.issue());
     }
@@ -136,11 +142,13 @@ public final class LockWaits {
             this.place = queue.join(ticket);
         }
 
-        Reserved<Result> run(long untilNanos) throws IOException, InterruptedException {
+        Reserved<Result> run(WriteOptions options, long untilNanos) throws IOException, InterruptedException {
             if (!queue.isFirst(place)) {
                 queue.publish(); // far from the replicas, the first waiter's first attempt can take many turns
             }
-            Reserved<Result> grant = readAndTry(exchange.requester());
+            Reserved<Result> grant = locks.mayBeRetry(exchange.requester(), key, options)
+                    ? tryAcquire()
+                    : readAndTry(exchange.requester());
             if (grant == null && !isOver(untilNanos)) {
                 quota.enter(this); // only now, so that other clients' waits cannot cause the refusal of a free lock
                 ServedConnection.markWaiting(exchange.request());
