@@ -3,7 +3,10 @@ package io.kadmos.simulation.scenarios;
 import static io.kadmos.simulation.script.Facts.isServing;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.kadmos.dht.call.Call;
@@ -12,9 +15,11 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.WriteOutcome;
@@ -72,6 +77,33 @@ public final class LeaseScenarios {
                 script.mustRead(1, "held");
             }
         });
+    }
+
+    /** A renewal is delayed, and is applied after a later one that another node has confirmed. */
+    public static Ending delayedRenewal(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.lease(1, "held", SECONDS);
+            Partition away = script.isolate(0);
+            var delayed = renew(script, 0, SECONDS);
+            script.pass(Duration.ofSeconds(2));
+            WriteOutcome confirmed = script.reply(renew(script, 1, SECONDS));
+            Instant expiry = script.wallTime(1).plus(SECONDS);
+            script.heal(away);
+            script.expect(new Fact("both renewals succeed",
+                    _ -> confirmed instanceof Written && script.reply(delayed) instanceof Written));
+            script.pass(Duration.between(script.wallTime(1), expiry).minusMillis(500));
+            mustNotTake(script, 1);
+
+            script.reply(renew(script, 1, Duration.ofMillis(1)));
+            script.pass(Duration.ofMillis(10));
+            script.mustRead(1, "nothing");
+        });
+    }
+
+    private static CompletableFuture<WriteOutcome> renew(ScriptedScenario script, int through, Duration timeToLive) {
+        Mutation touch = new Mutation(OpId.once(script.datagrams()), Conditions.NONE, new Mutation.Effect.Update(
+                present -> new Mutation.Next.Value(Objects.requireNonNull(present)), timeToLive));
+        return script.machine(through).node().orElseThrow().write(Key.of(script.key()), touch, Call.within(SOON));
     }
 
     /** All clocks of a cluster are set three hours ahead at the same moment. */

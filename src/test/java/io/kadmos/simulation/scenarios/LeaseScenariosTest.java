@@ -21,6 +21,11 @@ class LeaseScenariosTest {
     private static final int YEARS = 24 * 3_650;
 
     @Test
+    void onlyAShorterTtlMovesAConfirmedExpiryBack() {
+        assertThat(LeaseScenarios.delayedRenewal(1)).isEqualTo(Ending.HELD);
+    }
+
+    @Test
     void aNodeWithAWrongClockSweepsNothing() {
         assertThat(LeaseScenarios.sweptByAWrongClock(1)).isEqualTo(Ending.HELD);
     }
