@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,25 @@ final class StoredAccessIT {
                     .contains("Restored 2 tokens and 1 revocations", "does not know the revocations after the backup");
             assertThat(put(node, "releases/1", tokens.getFirst())).isEqualTo(409);
             assertThat(node.get("/kv/readers/a", TokenFile.READER).body()).contains("the token is revoked");
+        }
+    }
+
+    @Test
+    void anUploadDoesNotOverwriteAKeyThatBecomesWriteOnceMeanwhile() throws IOException {
+        byte[] half = new byte[16 << 20]; // more than the sockets buffer
+        try (RunningGateway node = start();
+                Socket upload = new Socket(InetAddress.getLoopbackAddress(), node.port("local.server.port"))) {
+            node.put("/kv/releases/1", "released", TokenFile.ADMIN);
+            upload.getOutputStream().write(("PUT /kv/releases/1 HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                    + TokenFile.ADMIN + "\r\nContent-Length: " + 2 * half.length + "\r\n\r\n")
+                    .getBytes(StandardCharsets.US_ASCII));
+            upload.getOutputStream().write(half);
+            assertThat(node.put("/cluster/policies", WRITE_ONCE, TokenFile.ADMIN).statusCode()).isEqualTo(200);
+            upload.getOutputStream().write(half);
+
+            assertThat(new String(upload.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .contains("HTTP/1.1 503", "not-applied", "policy");
+            assertThat(node.get("/kv/releases/1", TokenFile.ADMIN).body()).isEqualTo("released");
         }
     }
 

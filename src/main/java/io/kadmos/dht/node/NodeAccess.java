@@ -17,7 +17,7 @@ import io.kadmos.dht.register.access.AccessCopy;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * The part of {@link Node} for the tokens and policies that the cluster stores (protocol.md A1 to A4). Any thread may
+ * The part of {@link Node} for the tokens and policies that the cluster stores (protocol.md A1 to A5). Any thread may
  * call any method. Every future completes within {@link #MAX_DURATION}.
  */
 public final class NodeAccess {
@@ -54,6 +54,20 @@ public final class NodeAccess {
     public AccessDocument document() {
         AccessCopy loaded = copy;
         return loaded == null ? AccessDocument.EMPTY : loaded.document();
+    }
+
+    /** Like {@link #document}, with what {@link #askSurvivors} has found. */
+    public AccessDocument inForce() {
+        AccessCopy loaded = copy;
+        return loaded == null ? AccessDocument.EMPTY : loaded.inForce();
+    }
+
+    /** Completes with whether any member has returned the document since the start, after asking them if necessary. */
+    public CompletableFuture<Boolean> askSurvivors() {
+        AccessCopy loaded = copy;
+        return loaded == null || loaded.isInformed()
+                ? CompletableFuture.completedFuture(loaded != null)
+                : node.operate(_ -> false, (_, done) -> loaded.askSurvivors(() -> done.accept(loaded.isInformed())));
     }
 
     /** Whether later calls of {@link #document} include every change that has succeeded by now. */

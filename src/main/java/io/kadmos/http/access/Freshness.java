@@ -28,8 +28,11 @@ record Freshness(AccessGate gate, Routes routes) {
 
     /** Returns when the request's token may be checked. @throws Problem if that is impossible by the deadline */
     void awaitTokens(HttpServletRequest request) {
-        if (!gate.tryPass() && !TokenAuthorization.isMonitoring(request) && !isLocalRead(request)) {
-            await(request);
+        if (!gate.tryPass()) {
+            if (!TokenAuthorization.isMonitoring(request) && !isLocalRead(request)) {
+                await(request);
+            }
+            gate.passWithoutQuorum();
         }
     }
 

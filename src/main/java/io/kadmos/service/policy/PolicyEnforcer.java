@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,10 +20,12 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.transaction.Transaction;
+import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Content;
@@ -60,6 +63,7 @@ public final class PolicyEnforcer {
     private final Map<String, LongAdder> rejections = new ConcurrentHashMap<>();
     private volatile Policies policies = Policies.NONE;
     private volatile Supplier<Optional<String>> fileError = Optional::empty;
+    private volatile Runnable refresh = () -> {};
 
     /** The reads of one cache through this node since it started. */
     public record CacheReads(LongAdder hits, LongAdder misses) {}
@@ -80,6 +84,11 @@ public final class PolicyEnforcer {
     public void replace(Policies next, double cacheReserve) {
         node.replacePrefixRules(next.rules(cacheReserve));
         policies = next;
+    }
+
+    /** Sets what waits until every successful change of the policies is in force. */
+    public void refreshWith(Runnable awaitChanges) {
+        refresh = awaitChanges;
     }
 
     public void reportFileErrors(Supplier<Optional<String>> source) {
@@ -107,7 +116,23 @@ public final class PolicyEnforcer {
     /** Applies a write once. @throws Problem if a policy forbids it */
     public WriteOutcome write(Write write) throws IOException {
         Policy policy = policies.of(write.key());
-        return countingRejections(policy, () -> enforce(policy, write));
+        return countingRejections(policy, () -> enforce(policy, whileInForce(policy, write)));
+    }
+
+    /** The policy of an upload is applied before its first byte, and may have been replaced by its last. */
+    private Write whileInForce(@Nullable Policy policy, Write write) {
+        if (!(write.change() instanceof Write.Upload(var content))) {
+            return write;
+        }
+        return write.with(CheckedUpload.of(content, (_, isComplete) -> {
+            if (isComplete) {
+                refresh.run();
+                if (!Objects.equals(policy, policies.of(write.key()))) {
+                    throw Outcomes.notApplied(NotApplied.Reason.UPLOAD_CLOSED)
+                            .withDetail("the policy of the key has changed during the upload; send the value again");
+                }
+            }
+        }));
     }
 
     <T> T countingRejections(@Nullable Policy policy, TransactionPart.Check<T> check) throws IOException {

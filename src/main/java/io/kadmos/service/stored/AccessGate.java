@@ -2,15 +2,16 @@ package io.kadmos.service.stored;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeAccess;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.NodeCalls;
 import io.kadmos.service.store.OperationListener;
 
@@ -18,16 +19,19 @@ import io.kadmos.service.store.OperationListener;
 @Component
 public final class AccessGate {
 
+    private static final Call LONG_WAIT = Call.within(Duration.ofSeconds(20));
+
     private final NodeAccess access;
     private final AccessInForce inForce;
     private final NodeCalls calls;
     private final OperationListener listener;
 
-    AccessGate(Node node, AccessInForce inForce, NodeCalls calls, OperationListener listener) {
+    AccessGate(Node node, AccessInForce inForce, NodeCalls calls, OperationListener listener, PolicyEnforcer policies) {
         this.access = node.access();
         this.inForce = inForce;
         this.calls = calls;
         this.listener = listener;
+        policies.refreshWith(this::passUpload);
     }
 
     /** Puts the node's copy in force without a read, and returns whether that copy is fresh. */
@@ -39,11 +43,24 @@ public final class AccessGate {
 
     /** Waits for a fresh copy, even if the node admits no more operations on keys. @throws Problem without one */
     public void pass() {
-        pass(access.awaitFresh(calls.of(Requester.NODE)));
+        pass(calls.await(access.awaitFresh(calls.of(Requester.NODE))));
     }
 
-    private void pass(CompletableFuture<Optional<NotApplied>> refresh) {
-        calls.await(refresh).ifPresent(failure -> {
+    /** For a request that must work without a quorum. A node that has never had one obeys what single members know. */
+    public void passWithoutQuorum() {
+        var _ = calls.await(access.askSurvivors(), LONG_WAIT);
+        inForce.installCopy();
+    }
+
+    /** Waits longer than the request deadline, because the client would have to repeat its whole upload. */
+    private void passUpload() {
+        if (!tryPass()) {
+            pass(calls.await(access.awaitFresh(LONG_WAIT), LONG_WAIT));
+        }
+    }
+
+    private void pass(Optional<NotApplied> refresh) {
+        refresh.ifPresent(failure -> {
             throw Outcomes.notApplied(failure.reason());
         });
         inForce.installCopy();
@@ -58,7 +75,7 @@ public final class AccessGate {
         long startNanos = System.nanoTime();
         var refresh = calls.admitted(() -> access.awaitFresh(calls.of(Requester.NODE)));
         try {
-            pass(refresh);
+            pass(calls.await(refresh));
         } catch (Problem problem) {
             listener.ended(operation, "not-applied", Duration.ofNanos(System.nanoTime() - startNanos));
             throw problem;

@@ -47,9 +47,9 @@ public final class AccessInForce {
     /** Returns when the node's current copy is in force, unless it is not {@link #isReadable readable}. */
     @SuppressWarnings("ReferenceEquality") // every request checks this
     void installCopy() {
-        if (access.document() != handled) {
+        if (access.inForce() != handled) {
             synchronized (this) {
-                AccessDocument current = access.document();
+                AccessDocument current = access.inForce();
                 if (current != handled) {
                     install(current);
                     handled = current;

@@ -146,6 +146,25 @@ class AccessTest {
     }
 
     @Test
+    void aNodeWithAnEmptyDiskObeysALoneSurvivorButNeitherIsFreshNorKeepsThatDocument() {
+        holds(THREE, (script, checker) -> {
+            inForce(script, checker.edit(script.machine(0), "x".repeat(4_000)));
+            inForce(script, checker.revoke(script.machine(0), 1));
+            script.loseDisk(1);
+            script.loseDisk(2);
+            script.boot(1, 2);
+            script.pass(Duration.ofSeconds(10));
+            var emptied = access(script.machine(1));
+
+            assertThat(script.reply(emptied.askSurvivors())).isTrue();
+
+            assertThat(emptied.inForce()).isEqualTo(access(script.machine(0)).document());
+            assertThat(emptied.document()).isEqualTo(AccessDocument.EMPTY);
+            assertThat(script.reply(checker.request(script.machine(1)))).isFalse();
+        });
+    }
+
+    @Test
     void aNodeReadsOneHeaderPerSecondHoweverManyRequestsItServes() {
         holds(THREE, (script, checker) -> {
             inForce(script, checker.edit(script.machine(0), "x".repeat(4_000)));

@@ -1,8 +1,10 @@
 package io.kadmos.dht.register.access;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ public final class AccessCopy {
 
     /** While requests wait, a new read begins this often, because earlier reads back off. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+    private static final Call SURVIVORS = Call.within(Duration.ofSeconds(1));
 
     private final AccessRegisters registers;
     private final GatewayContext gateway;
@@ -45,6 +48,9 @@ public final class AccessCopy {
     private final SequencedSet<Waiter> waiters = new LinkedHashSet<>();
     /** When the latest successful read began. It is set after the document, so other threads must read it first. */
     private volatile @Nullable Moment lastRead;
+    /** The copy with what single members hold, until the first read of a quorum. It is never saved or written. */
+    private volatile @Nullable AccessDocument provisional;
+    private final List<Runnable> awaitingSurvivors = new ArrayList<>();
     private Duration nextReadOfAll = Duration.ZERO;
     private int position;
     private boolean isRetrying;
@@ -79,6 +85,29 @@ public final class AccessCopy {
 
     public AccessDocument document() {
         return registers.document();
+    }
+
+    /** What requests must obey. Thread-safe. */
+    public AccessDocument inForce() {
+        return Objects.requireNonNullElseGet(provisional, this::document);
+    }
+
+    /** Whether any member has returned a register since the start. Thread-safe. */
+    public boolean isInformed() {
+        return lastRead != null || provisional != null;
+    }
+
+    /** Tries to learn what the reachable members know, for a request that needs no quorum (protocol.md A5). */
+    public void askSurvivors(Runnable done) {
+        awaitingSurvivors.add(done);
+        if (awaitingSurvivors.size() == 1) {
+            registers.readWithoutQuorum(SURVIVORS, found -> {
+                found.filter(_ -> lastRead == null).ifPresent(known -> provisional = inForce().merge(known));
+                List<Runnable> waiting = List.copyOf(awaitingSurvivors);
+                awaitingSurvivors.clear();
+                waiting.forEach(Runnable::run);
+            });
+        }
     }
 
     /** Whether a request that arrives now may use the copy. */
@@ -184,6 +213,7 @@ public final class AccessCopy {
     }
 
     private void refreshed(Moment began) {
+        provisional = null;
         if (!hasReadSince(began.uptime().plusNanos(1))) {
             lastRead = began;
         }

@@ -4,8 +4,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.AccessDocument;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
@@ -143,6 +146,21 @@ public final class AccessRegisters {
             }
         }
         done.accept(outcome instanceof Read);
+    }
+
+    /**
+     * Merges what any one member of each register holds; empty if none responds. The first register is left out, because
+     * only there can a member hold an edit that was never chosen.
+     */
+    void readWithoutQuorum(Call call, Consumer<Optional<AccessDocument>> done) {
+        Set<AccessDocument> found = new LinkedHashSet<>();
+        Parallel.forEach(KEYS.subList(1, KEYS.size()), KEYS.size(),
+                (key, ended) -> registers.readLocal(key, call, outcome -> {
+                    if (outcome instanceof Read(var value)) {
+                        found.add(decode(value.map(Read.Value::body).orElse(null)));
+                    }
+                    ended.run();
+                }), () -> done.accept(found.stream().reduce(AccessDocument::merge)));
     }
 
     /** Updates a register that has just been read, if it is behind. After a failure, a later poll tries again. */
