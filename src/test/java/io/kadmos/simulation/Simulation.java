@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import io.kadmos.simulation.clients.AccessClients;
 import io.kadmos.simulation.clients.BackupClients;
 import io.kadmos.simulation.clients.CounterClients;
 import io.kadmos.simulation.clients.ListingClients;
+import io.kadmos.simulation.clients.LockClients;
 import io.kadmos.simulation.clients.TransactionClients;
 import io.kadmos.simulation.clients.WatchClients;
 import io.kadmos.simulation.clients.Workload;
@@ -25,12 +27,14 @@ import io.kadmos.simulation.cluster.Cluster;
 import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.cluster.Operator;
 import io.kadmos.simulation.faults.Fault;
+import io.kadmos.simulation.faults.LastingFaults;
 import io.kadmos.simulation.faults.Nemesis;
 import io.kadmos.simulation.runtime.World;
 
 /**
  * One simulation run. In the safety phase, clients work while faults are injected. All faults are then healed, and the
- * cluster must recover within the liveness phase. Finally, the results are checked.
+ * cluster must recover within the liveness phase. Some runs then end with {@link LastingFaults}. Finally, the results
+ * are checked.
  */
 public final class Simulation {
 
@@ -43,6 +47,8 @@ public final class Simulation {
     private static final Duration STEP = Duration.ofMillis(500);
     private static final Duration TO_HEAR_THE_TIME = Duration.ofSeconds(4);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+    /** A slot pauses if a machine stops while it proposes a new epoch. */
+    private static final int LASTING_ATTEMPTS = 6;
 
     private final SimulationOptions options;
     private final World world;
@@ -51,6 +57,7 @@ public final class Simulation {
     private final Operator operator;
     private final Workload workload;
     private final CounterClients counters;
+    private final LockClients locks;
     private final TransactionClients transactions;
     private final ListingClients listings;
     private final WatchClients subscribers;
@@ -69,6 +76,7 @@ public final class Simulation {
         this.operator = new Operator(world, cluster, options);
         this.workload = new Workload(world, cluster, options);
         this.counters = new CounterClients(world, cluster, options);
+        this.locks = new LockClients(world, cluster, options);
         this.transactions = new TransactionClients(world, cluster, workload, options);
         this.listings = new ListingClients(world, cluster, workload, options);
         this.subscribers = new WatchClients(world, cluster, workload, options);
@@ -123,6 +131,7 @@ public final class Simulation {
         }
         workload.start();
         counters.start();
+        locks.start();
         transactions.start();
         listings.start();
         subscribers.start();
@@ -134,6 +143,7 @@ public final class Simulation {
         workload.stop();
         transactions.stop();
         counters.stop();
+        locks.stop();
         listings.stop();
         backups.stop();
         access.stop();
@@ -199,7 +209,36 @@ public final class Simulation {
             until(SAFETY_BOUND, () -> pendingReads == 0);
             nemesis.breakLinks();
             cluster.placement().awaitRest();
+        } else if (world.findings().isEmpty() && options.seed() % 2 == 1) {
+            readUnderLastingFaults();
         }
+    }
+
+    private void readUnderLastingFaults() {
+        until(SAFETY_BOUND, () -> pendingReads == 0 && cluster.isSettled());
+        LastingFaults faults = new LastingFaults(cluster, new SplittableRandom(options.seed()));
+        faults.fillVolumes();
+        faults.stopMinorityOf(options.copies());
+        workload.history().keys().forEach(key -> readDespite(faults, key, LASTING_ATTEMPTS));
+        until(SAFETY_BOUND, () -> pendingReads == 0);
+    }
+
+    private void readDespite(LastingFaults faults, Key key, int attempts) {
+        if (!faults.mustBeReadable(key)) {
+            return;
+        }
+        if (attempts == 0) {
+            world.findings().add(key, "not readable while a minority is down and volumes are full");
+            return;
+        }
+        pendingReads++;
+        workload.history().count("reads under lasting faults");
+        workload.gateway().read(faults.anyRunning(), key, READ_TIMEOUT, outcome -> {
+            pendingReads--;
+            if (!isAnswered(outcome)) {
+                readDespite(faults, key, attempts - 1);
+            }
+        });
     }
 
     /** The replicas must remove every lock and record before a client meets one (protocol.md X6). */
@@ -291,6 +330,7 @@ public final class Simulation {
         cluster.nodes().releases().checkFormats();
         transactions.history().judge();
         backups.judge();
+        locks.judge(cluster.expiryWindow(certainFrom));
         LinearizabilityChecker checker = new LinearizabilityChecker(cluster.expiryWindow(certainFrom));
         for (Key key : workload.history().keys()) {
             switch (checker.check(workload.history().of(key), cluster.invariants().traces(key))) {

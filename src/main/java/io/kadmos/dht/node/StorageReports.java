@@ -16,6 +16,7 @@ import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request.ReportStorage;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.coordinator.round.ClusterSpace;
@@ -101,6 +102,11 @@ final class StorageReports implements ClusterSpace {
     public boolean isFull(Id node) {
         Exchange exchange = exchanges.get(node);
         return exchange != null && exchange.theirs != null && exchange.theirs.isFull();
+    }
+
+    @Override
+    public boolean isAtReserve(Id node) {
+        return of(node).filter(report -> report.isFull() && report.bytesUntilReserve() <= Body.MAX_VALUE_BYTES).isPresent();
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.List;
 import io.kadmos.dht.id.Key;
 
 /** Why an operation has no result (protocol.md R31). Immutable. */
-public sealed interface FailureCause permits NotApplied.Reason, FailureCause.NoMajority, FailureCause.CorruptKey {
+public sealed interface FailureCause permits NotApplied.Reason, FailureCause.NoMajority, FailureCause.FullDisks, FailureCause.CorruptKey {
 
     /**
      * Too many members of a slot have stopped responding to this node.
@@ -13,6 +13,14 @@ public sealed interface FailureCause permits NotApplied.Reason, FailureCause.NoM
      * @param silent the sorted names of their nodes
      */
     record NoMajority(List<String> silent) implements FailureCause {}
+
+    /**
+     * A quorum needs members that have no space for the record (protocol.md S1).
+     *
+     * @param full the sorted names of their nodes
+     * @param silent the sorted names of the nodes that have stopped responding
+     */
+    record FullDisks(List<String> full, List<String> silent) implements FailureCause {}
 
     /**
      * The members that can read a key are no quorum (protocol.md R14).

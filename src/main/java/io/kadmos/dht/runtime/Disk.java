@@ -91,6 +91,11 @@ public interface Disk {
         return Long.MAX_VALUE;
     }
 
+    /** How many more bytes may replace equal values. This includes the part of the reserve that deletes do not need. */
+    default long bytesForRewrites() {
+        return Long.MAX_VALUE;
+    }
+
     /** How the space of the disk is used. Callable from any thread. */
     default Usage usage() {
         return new Usage(0, 0, isFull() ? 0 : Long.MAX_VALUE, false);

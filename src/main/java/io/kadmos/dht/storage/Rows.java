@@ -153,13 +153,21 @@ public final class Rows {
 
     /**
      * Whether a record may be stored without using up the disk's reserve (protocol.md S1). A tombstone always may, and
-     * so may a small value that replaces another value, a record that unlocks its key, and the access document.
+     * so may a small value that replaces another value, a record that unlocks its key, and the access document. A
+     * version that the row already holds may use a part of the reserve.
      */
     public boolean hasSpaceFor(Row row, StoredRecord record) {
         int bytes = record.body().value().length();
         return record.header().tombstone() || (row.valueBytes() > 0 && bytes <= ALWAYS_REPLACED_BYTES)
                 || (row.isLocked() && record.header().lock() == null) || row.key().isOfAccessDocument()
-                || bytes < disk.bytesUntilReserve();
+                || bytes < disk.bytesUntilReserve() || (isRewrite(row, record) && bytes < disk.bytesForRewrites());
+    }
+
+    /** Whether a record only raises the ballot of a row, as a read may have to (protocol.md R9). */
+    private static boolean isRewrite(Row row, StoredRecord record) {
+        StoredRecord held = row.recordOrNull();
+        return held != null && held.header().version().equals(record.header().version())
+                && held.accepted().isBelow(record.accepted()) && (row.isLocked() || record.header().lock() == null);
     }
 
     /**

@@ -163,6 +163,11 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public long bytesForRewrites() {
+        return disk.bytesForRewrites();
+    }
+
+    @Override
     public Usage usage() {
         return disk.usage();
     }

@@ -39,6 +39,7 @@ final class FreeSpaceMonitor {
     private final SettledSpace settled = new SettledSpace();
     private volatile long freeBytes;
     private volatile long bytesUntilReserve;
+    private volatile long bytesForRewrites;
     private volatile long freeInodes;
     private boolean hasWarned;
     private int checksWithoutSpace;
@@ -60,6 +61,10 @@ final class FreeSpaceMonitor {
     /** How many more bytes fit before the reserve. */
     long bytesUntilReserve() {
         return bytesUntilReserve;
+    }
+
+    long bytesForRewrites() {
+        return hasInodesForFlush() ? bytesForRewrites : 0;
     }
 
     /** Whether a value may get its own file. Otherwise writes in flight could take the reserved inodes. */
@@ -94,6 +99,10 @@ final class FreeSpaceMonitor {
         long untilAnyReserve = Math.min(untilReserve, untilInodeReserve);
         freeInodes = inodes.free();
         bytesUntilReserve = Math.max(0, untilAnyReserve);
+        // Deletes keep half of the log's space, and that of a compaction unless another program has already taken it.
+        bytesForRewrites = ballast.missingBytes() > 0
+                ? usable + ballast.missingBytes() - RocksStore.LOG_BYTES / 2
+                : untilReserve + RocksStore.LOG_BYTES / 2;
         freeBytes = Math.min(untilAnyReserve,
                 Math.min(untilFullOfFiles, settled.estimate(untilFull, System.nanoTime())));
     }

@@ -272,6 +272,11 @@ public final class RocksDisk implements Disk, AutoCloseable {
     }
 
     @Override
+    public long bytesForRewrites() {
+        return afterQueue(freeSpace.bytesForRewrites());
+    }
+
+    @Override
     public Usage usage() {
         return new Usage(bytes(), replacedBytes.get() + maintenance.reclaimableBytes(),
                 afterQueue(freeSpace.freeBytes()), maintenance.isFailing());

@@ -276,6 +276,8 @@ enum Mutant {
     /** A replica stores values in the reserve of its disk. */
     RESERVE_IGNORED(Shape.SMALL_VOLUME, "storage.ReserveIgnoredMutant",
             "storage.Rows#hasSpaceFor"),
+    /** A full replica refuses to store a version that it already holds. */
+    REWRITE_REFUSED(Shape.FULL_AFTER_A_MOVE, "storage.RewriteRefusedMutant", "storage.Rows#isRewrite"),
     /** A slot is sealed although no quorum has the space to begin its next epoch. */
     SEALED_WITHOUT_SPACE(Shape.FULL_AND_LAGGING, "slot.reconfiguration.SealedWithoutSpaceMutant",
             "slot.reconfiguration.SpaceCheck#filter"),

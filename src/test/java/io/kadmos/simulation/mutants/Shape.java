@@ -304,6 +304,8 @@ public enum Shape {
     SMALL_VOLUME(DiskSpaceScenarios::smallVolume),
     /** Volumes fill while their replicas lack different writes, and slots are due for a new epoch. */
     FULL_AND_LAGGING(FullVolumeScenarios::fullAndLagging),
+    /** Volumes fill and a minority stops after slots have moved. */
+    FULL_AFTER_A_MOVE(FullVolumeScenarios::fullAfterAMove),
     /** Clients replace the entries of a cache while they are being evicted. */
     EVICTION_BESIDE_WRITES(PolicyScenarios::evictionBesideWrites),
     /** Gateways crash while they archive and replace a value. */

@@ -386,6 +386,11 @@ public final class SimulatedDisk {
         }
 
         @Override
+        public long bytesForRewrites() {
+            return volume.bytesForRewrites();
+        }
+
+        @Override
         public Usage usage() {
             return volume.usage();
         }

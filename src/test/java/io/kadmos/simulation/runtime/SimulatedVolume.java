@@ -80,6 +80,10 @@ public final class SimulatedVolume {
         return hasLostSpace ? 0 : Math.max(0, watermark + MARGIN_BYTES - usedBytes);
     }
 
+    long bytesForRewrites() {
+        return watermark + MARGIN_BYTES + RESERVE_BYTES / 2 - usedBytes;
+    }
+
     public Disk.Usage usage() {
         return new Disk.Usage(usedBytes * reportedScale, 0, isAboveWatermark ? -excessBytes : watermark - usedBytes,
                 false);

@@ -15,13 +15,15 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.cluster.Machine;
+import io.kadmos.simulation.faults.LastingFaults;
 import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.runtime.SimulatedVolume;
 import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
-/** A search for slots that are sealed although their next epoch cannot begin (protocol.md S4). */
+/** Searches for keys that a new epoch makes unreadable on full volumes (protocol.md S1, S4). */
 public final class FullVolumeScenarios {
 
     private static final int KEYS = 48;
@@ -53,7 +55,29 @@ public final class FullVolumeScenarios {
                 default -> {}
             }
             script.pass(ScriptedScenario.UNTIL_FORGOTTEN.plusSeconds(10));
-            mustReadOldKeys(script);
+            IntStream.range(0, KEYS).forEach(i -> mustRead(script, script.machine(0), Key.of("old-" + i)));
+        });
+    }
+
+    /** A node joins or drains, and volumes fill meanwhile or afterwards. Then a minority stops. */
+    public static Ending fullAfterAMove(long seed) {
+        RandomGenerator random = new SplittableRandom(seed);
+        int copies = random.nextInt(4) == 0 ? 5 : 3;
+        return ScriptedScenario.run(SimulationOptions.calm(seed, copies + 1).withSpares(1, copies), script -> {
+            IntStream.range(0, KEYS).forEach(i -> script.put(0, "old-" + i, "v".repeat(2_000)));
+            script.pass(Duration.ofSeconds(1));
+            if (random.nextBoolean()) {
+                script.boot(copies + 1);
+            } else {
+                script.drain(copies);
+            }
+            script.pass(Duration.ofMillis(random.nextBoolean() ? 20_000 : random.nextInt(2_000)));
+            LastingFaults faults = new LastingFaults(script.cluster(), random);
+            faults.fillVolumes();
+            script.pass(Duration.ofSeconds(10));
+            faults.stopMinorityOf(copies);
+            IntStream.range(0, KEYS).mapToObj(i -> Key.of("old-" + i)).filter(faults::mustBeReadable)
+                    .forEach(key -> mustRead(script, faults.anyRunning(), key));
         });
     }
 
@@ -76,13 +100,11 @@ public final class FullVolumeScenarios {
         script.machine(member).disk().volume().leaveFree(-SimulatedVolume.RESERVE_BYTES / 4);
     }
 
-    private static void mustReadOldKeys(ScriptedScenario script) {
-        for (int i = 0; i < KEYS; i++) {
-            ReadOutcome outcome = script.reply(script.machine(0).node().orElseThrow().get(Key.of("old-" + i),
-                    Consistency.LINEARIZABLE, Call.within(Duration.ofSeconds(10))));
-            if (!(outcome instanceof Read(var value) && value.isPresent())) {
-                script.contradict("the read of old-" + i + " ends as " + outcome);
-            }
+    private static void mustRead(ScriptedScenario script, Machine through, Key key) {
+        ReadOutcome outcome = script.reply(
+                through.node().orElseThrow().get(key, Consistency.LINEARIZABLE, Call.within(Duration.ofSeconds(10))));
+        if (!(outcome instanceof Read(var value) && value.isPresent())) {
+            script.contradict("the read of " + key.text() + " ends as " + outcome);
         }
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.runtime.SimulatedVolume;
 import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Facts;
 import io.kadmos.simulation.script.ScriptedScenario;
@@ -37,6 +38,26 @@ class FullVolumeTest {
     @Tag("search")
     void oldKeysStayReadableInFreshSeeds() {
         search(new SplittableRandom().nextInt(Integer.MAX_VALUE), 200);
+    }
+
+    @Test
+    void oldKeysStayReadableAfterAMoveWhileVolumesAreFullAndAMinorityIsDown() {
+        LongStream.rangeClosed(1, Long.getLong("simulation.seeds", 12)).forEach(
+                seed -> assertThat(FullVolumeScenarios.fullAfterAMove(seed)).as("seed %d", seed).isEqualTo(Ending.HELD));
+    }
+
+    @Test
+    void namesTheFullDiskAndStillDeletesWhenARewriteWouldTakeTheSpaceForDeletes() {
+        ScriptedScenario script = withTombstones();
+        script.put(0, "v".repeat(2_000));
+        script.within(ScriptedScenario.LONG, Facts.areActive(ALL, 2));
+        script.machine(1).disk().volume().leaveFree(-SimulatedVolume.RESERVE_BYTES * 3 / 4);
+        script.pass(Duration.ofSeconds(2));
+        script.crash(2);
+
+        script.mustRead(0, "FullDisks[full=[node-1], silent=[node-2]]");
+        script.mustRead(1, "FullDisks[full=[node-1], silent=[node-2]]");
+        script.delete(0);
     }
 
     private static void search(long first, int count) {

@@ -13,6 +13,11 @@ public interface ClusterSpace {
         return false;
     }
 
+    /** Whether a node, which may be this one, is so near its reserve that it rejects some records. */
+    default boolean isAtReserve(Id node) {
+        return false;
+    }
+
     /** Whether a node, which may be this one, lacks the space to begin the next epoch of some slot. */
     default boolean hasSlotsWaitingForSpace(Id node) {
         return false;

@@ -89,9 +89,13 @@ public final class FailureDiagnosis {
         }
     }
 
-    private Optional<Rejection> recent(Key key, Member member, Kind kind) {
+    private Optional<Rejection> latest(Key key, Member member, Kind kind) {
         return Optional.ofNullable(rejections.getOrDefault(key, Map.of()).get(member))
-                .filter(each -> each.kind() == kind && loop.uptime().minus(each.latest()).compareTo(RECENT) < 0);
+                .filter(each -> each.kind() == kind);
+    }
+
+    private Optional<Rejection> recent(Key key, Member member, Kind kind) {
+        return latest(key, member, kind).filter(each -> loop.uptime().minus(each.latest()).compareTo(RECENT) < 0);
     }
 
     private boolean has(Key key, Member member, Kind kind) {
@@ -144,6 +148,12 @@ public final class FailureDiagnosis {
         if (lacksQuorum(current, inactive)) {
             return Optional.of(isWaitingForSpace(current) ? Reason.WAITING_FOR_SPACE : Reason.SLOT_INACTIVE);
         }
+        // That rejection may be old, because its round has since waited for a silent member.
+        Predicate<Member> full = member -> latest(key, member, Kind.BUSY).isPresent()
+                && members.space().isAtReserve(member.node());
+        if (lacksQuorum(current, inactive.or(full))) {
+            return Optional.of(new FailureCause.FullDisks(namesOf(current, full), silent(current)));
+        }
         return lacksQuorum(current, inactive.or(member -> has(key, member, Kind.BUSY)))
                 ? Optional.of(Reason.REPLICAS_BUSY)
                 : Optional.empty();
@@ -160,7 +170,11 @@ public final class FailureDiagnosis {
     }
 
     private List<String> silent(Configuration current) {
-        return current.members().stream().filter(members::isSilent).map(Member::node)
+        return namesOf(current, members::isSilent);
+    }
+
+    private List<String> namesOf(Configuration current, Predicate<Member> selected) {
+        return current.members().stream().filter(selected).map(Member::node)
                 .map(node -> names.apply(node).orElseGet(node::shortHex)).sorted().toList();
     }
 
