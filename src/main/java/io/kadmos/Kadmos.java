@@ -13,6 +13,7 @@ import io.kadmos.platform.files.PrivateFiles;
 import io.kadmos.platform.process.CompilerPriority;
 import io.kadmos.platform.process.FatalErrorHandler;
 import io.kadmos.platform.process.NativeHeap;
+import io.kadmos.platform.process.SystemdNotification;
 
 /**
  * Starts a node and its gateway, or the demo, or runs a command of the client if the first argument names one.
@@ -33,6 +34,7 @@ public class Kadmos {
             case CommandLine.OneNode() -> {
                 prepare();
                 SpringApplication.run(Kadmos.class, arguments);
+                SystemdNotification.sendStarted(); // readiness would need the other nodes
             }
             case CommandLine.Demo(List<String> options) -> {
                 prepare();

@@ -27,7 +27,7 @@ public final class AuditOutput {
             return logger::info;
         }
         OutputStream out = new FileOutputStream(FileDescriptor.out);
-        return line -> write(out, line);
+        return line -> write(out, JournalEncoder.IS_ON ? "<6>" + line : line);
     }
 
     /** The lock keeps the node's other log lines out of a long line. */

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,10 @@ final class CleanAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         List<Appender<ILoggingEvent>> all = new ArrayList<>();
         logger.iteratorForAppenders().forEachRemaining(all::add);
         all.stream().filter(each -> !(each instanceof CleanAppender)).forEach(each -> {
+            if (JournalEncoder.IS_ON && each instanceof ConsoleAppender<ILoggingEvent> console
+                    && !(console.getEncoder() instanceof JournalEncoder)) {
+                console.setEncoder(new JournalEncoder(console.getEncoder()));
+            }
             CleanAppender clean = new CleanAppender(each);
             clean.setName(each.getName());
             clean.setContext(each.getContext());

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.Script;
+import io.kadmos.testing.Tool;
 
 /** Tests a node's log output. */
 @Tag("long")
@@ -84,6 +87,32 @@ final class LogIT {
                             "management on http://0.0.0.0:" + alone.managementAddress().split(":", 2)[1]);
         } finally {
             alone.kill();
+        }
+    }
+
+    @Test
+    void reportsOnlyASuccessfulStartToSystemdAndMarksThePriorityOfEachLine() throws Exception {
+        Tool.named("python3");
+        ProcessNode node = new ProcessNode(directory.resolve("alone"), FreePorts.draw(), List.of());
+        node.environment().putAll(Map.of("NOTIFY_SOCKET", directory.resolve("notify").toString(), "JOURNAL_STREAM", "1:2",
+                "LOG_PRIORITY_PREFIX", "true"));
+        assertThat(Path.of("src/dist/systemd/kadmos.service")).content().contains("\nType=notify\n",
+                "LOG_PRIORITY_PREFIX=true");
+        try (AutoCloseable _ = node::kill; Script systemd = Script.start(directory, Map.of(), """
+                python3 -c 'import socket
+                s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); s.bind("notify"); print(s.recv(99).decode())'
+                """)) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(directory.resolve("notify")));
+            node.start(List.of("-Dkadmos.http.request-deadline=soon"));
+            assertThat(node.awaitEnd()).isOne();
+            assertThat(node.output()).containsPattern("(?m)^<3>.*Kadmos does not start");
+            assertThat(systemd.output()).isEmpty();
+
+            node.start();
+
+            assertThat(systemd.succeed(Duration.ofMinutes(3))).isEqualTo("READY=1\n");
+            assertThat(node.readiness()).contains("reason");
+            assertThat(node.output().lines()).allMatch(line -> line.matches("<3>.* ERROR .*|<4>.* WARN .*|<6>.* INFO .*"));
         }
     }
 
