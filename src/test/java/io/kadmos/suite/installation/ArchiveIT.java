@@ -95,6 +95,16 @@ final class ArchiveIT {
     }
 
     @Test
+    void startsOnALaterJavaThatHasDroppedAnOption() throws Exception {
+        assertThat(run("""
+                mkdir -p later/bin && echo 'JAVA_VERSION="29"' > later/release
+                printf '#!/bin/sh\\nexec "%s/bin/java" -XX:DroppedOption=70 "$@"\\n' "$JAVA_HOME" > later/bin/java
+                chmod +x later/bin/java
+                JAVA_HOME=$PWD/later kadmos serve --version
+                """)).contains("Kadmos ");
+    }
+
+    @Test
     void threeNodesRunWithTheExampleSettingsAndTheCacheUntilItIsOutdated() throws Exception {
         assertThat(run("KADMOS_HTTP_AUTH_MODE=token kadmos train")).as("a node's variables do not disturb the training")
                 .contains("Created ");
