@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
-
 import picocli.CommandLine;
 
 /** Checks the arguments before they are parsed. */
@@ -41,6 +41,13 @@ final class Arguments {
         if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
             throw Failure.usage("an argument has characters that the locale cannot represent; set LC_ALL=C.UTF-8");
         }
+    }
+
+    /** On Windows, Java passes a question mark for each character that the system's code page lacks. */
+    static boolean mayHaveLostCharacters(List<String> arguments, Properties system) {
+        return system.getProperty("os.name", "").startsWith("Windows")
+                && !"UTF-8".equals(system.getProperty("sun.jnu.encoding"))
+                && arguments.stream().anyMatch(each -> each.contains("?"));
     }
 
     /**

@@ -87,6 +87,9 @@ public final class Cli {
         try {
             Arguments.requireCommand(arguments, commands());
             Arguments.requireDecoded(arguments, Path.of("/proc/self/cmdline"));
+            if (Arguments.mayHaveLostCharacters(arguments, System.getProperties())) {
+                terminal.warn("Windows may have replaced characters of an argument with \"?\"; run kadmos in WSL");
+            }
             ParseResult parsed = parser.parseArgs(arguments.toArray(String[]::new));
             if (CommandLine.printHelpIfRequested(parsed)) {
                 requireNoLostWrite(parsed.asCommandLineList().getLast());
