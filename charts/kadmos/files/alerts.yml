@@ -342,7 +342,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} has an invalid tokens file.'
-          description: The node keeps the previous version, so it ignores revocations, and it cannot restart. Its log names the line.
+          description: The node keeps the previous version, so entries that were only removed from the file still work, and it cannot restart. Its log names the line.
           runbook_url: docs/troubleshooting.md#kadmostokensfileinvalid
       - alert: KadmosTokensFilesDiffer
         expr: max by (job, namespace) (kadmos_auth_file_hash) != min by (job, namespace) (kadmos_auth_file_hash)

@@ -18,7 +18,7 @@ import io.kadmos.format.Json;
  * What {@code kadmos status} reports about the files that nodes reload. Each node has its own files, so every URL is
  * checked.
  *
- * @param problems tokens files that are not in force, because they ignore revocations
+ * @param problems tokens files that are not in force, because entries that were removed from them still work
  * @param unasked the warnings that only mean that a single URL was given, as in a pod
  */
 record FileProblems(List<String> problems, List<String> warnings, List<String> keyringHashes,
@@ -85,8 +85,8 @@ record FileProblems(List<String> problems, List<String> warnings, List<String> k
     private void add(String url, Json file) {
         String name = file.text("setting").equals(CERTIFICATE) ? url : file.text("setting") + "=" + file.text("value");
         if (file.has("error") && file.text("setting").equals(TOKENS)) {
-            problems.add(Terminal.escape("the tokens file of " + url + " is not in force, so that node ignores"
-                    + " revocations. Correct " + file.text("value") + ": " + file.text("error")));
+            problems.add(Terminal.escape("the tokens file of " + url + " is not in force, so entries that were"
+                    + " only removed from it still work, and the node cannot restart. Correct " + file.text("value") + ": " + file.text("error")));
         } else if (file.has("error")) {
             warnings.add(Terminal.escape(name + " is not in force on " + url + ": " + file.text("error")));
         }

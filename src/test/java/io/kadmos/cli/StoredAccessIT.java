@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -130,12 +131,24 @@ final class StoredAccessIT {
             atOnce(node, Stream.concat(Stream.of("policy apply --replace-files --prune " + next),
                     IntStream.range(0, 12).mapToObj(i -> "token add t" + i)).toArray(String[]::new));
             assertThat(run(node, ADMIN, "token list --json").json().list("tokens", Json.class)).hasSize(15);
-            assertThat(run(node, ADMIN, "status").out()).contains("p.yaml: the file has no effect");
+            assertThat(run(node, ADMIN, "status").out()).contains("p.yaml: the file has no effect", "overwrite the file with the output of kadmos policy get");
             Files.writeString(next, "policies: [{prefix: releases/, quota: 1MB}]");
             assertThat(run(node, ADMIN, "policy apply " + next).err()).contains("releases/ is no longer write-once");
             assertThat(run(node, ADMIN, "policy reset").err()).contains("each node whose file lacks them: releases/");
             run(node, ADMIN, "policy reset --prune").succeeded();
             assertThat(run(node, ADMIN, "usage").out()).contains("old/").doesNotContain("releases/");
+        }
+    }
+
+    @Test
+    void warnsOfTooManyRevocationsWhileTokensCanStillBeAdded() {
+        try (RunningGateway node = start()) {
+            node.bean(Node.class).access().revoke(IntStream.range(0, 5_000)
+                    .mapToObj(i -> TokenEntry.hashOf("job-" + i)).collect(Collectors.toSet()), "nightly-ci").join();
+
+            assertThat(run(node, ADMIN, "token add next")).returns(0, Invocation::exitCode).extracting(Invocation::err)
+                    .asString().contains("5000 revocations use 52%");
+            assertThat(run(node, ADMIN, "status").out()).contains("5000 revocations use 52%");
         }
     }
 

@@ -48,13 +48,13 @@ record NodeFiles(ReloadTimer timer, SslBundles bundles, Environment environment,
 
     private State state(Reloaded<?, ?> file) {
         String[] setting = file.setting().split("=", 2);
-        List<String> withoutEffect = switch (file.current()) {
-            case AccessTokens _ -> authenticator.orElseThrow().fileWarnings();
+        List<String> ofCluster = switch (file.current()) {
+            case AccessTokens _ -> Stream.concat(authenticator.orElseThrow().fileWarnings().stream(), inForce.sizeWarnings().stream()).toList();
             case Policies _ -> inForce.policyFileWarnings();
             default -> List.of();
         };
         return new State(setting[0], setting[1], file.error().orElse(null),
-                Stream.concat(file.warnings().stream(), withoutEffect.stream()).toList());
+                Stream.concat(file.warnings().stream(), ofCluster.stream()).toList());
     }
 
     private Optional<State> certificate() {

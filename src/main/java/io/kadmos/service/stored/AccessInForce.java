@@ -20,6 +20,7 @@ import io.kadmos.service.policy.Policies;
 public final class AccessInForce {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessInForce.class);
+    private static final int WARNING_PERCENT = 50;
 
     private final NodeAccess access;
     private final Optional<Authenticator> authenticator;
@@ -75,6 +76,7 @@ public final class AccessInForce {
             isReadable = true;
             LOG.info("the stored tokens and policies are in force: tokens={} revoked={} {}", content.tokens().size(),
                     document.revoked().size(), stored.map(Policies::toString).orElse("policies=none"));
+            sizeWarnings().forEach(LOG::warn);
         } catch (IllegalArgumentException e) {
             isReadable = false;
             LOG.warn("this node rejects requests until it is upgraded, because it cannot read the stored tokens and"
@@ -101,11 +103,22 @@ public final class AccessInForce {
         return ofFile;
     }
 
+    /** Revocations are permanent, so an operator must learn of the limit long before it is reached. */
+    public List<String> sizeWarnings() {
+        AccessDocument document = access.document();
+        int percent = 100 * document.encode().length / AccessDocument.MAX_EDITED_BYTES;
+        return percent < WARNING_PERCENT
+                ? List.of()
+                : List.of("the cluster's stored tokens, policies and " + document.revoked().size() + " revocations use "
+                        + percent + "% of their space, and at 100% no token can be added. Revocations are kept"
+                        + " permanently, so let short-lived tokens expire instead (--expires)");
+    }
+
     /** Reports a policies file whose content is not in force. */
     public List<String> policyFileWarnings() {
         return stored.isPresent() && ofFile.isPresent() && !stored.equals(ofFile)
-                ? List.of("the file has no effect, because the cluster stores other policies; store the file with"
-                        + " kadmos policy apply, or return to the files with kadmos policy reset")
+                ? List.of("the file has no effect, because the cluster stores other policies; to keep those, overwrite the"
+                        + " file with the output of kadmos policy get. Delete the file only together with the setting")
                 : List.of();
     }
 }

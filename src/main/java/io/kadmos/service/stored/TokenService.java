@@ -40,11 +40,13 @@ public final class TokenService {
 
     private final AccessEditor editor;
     private final Optional<Authenticator> authenticator;
+    private final AccessInForce inForce;
     private final InstantSource clock;
 
-    TokenService(AccessEditor editor, Optional<Authenticator> authenticator, Node node) {
+    TokenService(AccessEditor editor, Optional<Authenticator> authenticator, AccessInForce inForce, Node node) {
         this.editor = editor;
         this.authenticator = authenticator;
+        this.inForce = inForce;
         this.clock = new ClusterClock(node);
     }
 
@@ -92,7 +94,8 @@ public final class TokenService {
             tokens.add(writtenBy(author, entry, content, now));
             return new AccessContent(tokens, content.policies());
         });
-        return new Stored(entry.toJson().put("warnings", parsed.warnings()), before.find(entry.sha256()).isEmpty());
+        List<String> warnings = Stream.concat(parsed.warnings().stream(), inForce.sizeWarnings().stream()).toList();
+        return new Stored(entry.toJson().put("warnings", warnings), before.find(entry.sha256()).isEmpty());
     }
 
     private void requireUnused(TokenEntry entry, AccessDocument document, AccessContent content, Instant now) {
