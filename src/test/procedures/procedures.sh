@@ -72,6 +72,12 @@ returns_without() {
     expect '^401 401$' xargs < probes
 }
 
+# The stored token works, the first token of the file stays revoked, and the stored policy applies.
+keeps_stored_access() {
+    (probe "$1" releases/1 "$KADMOS_TOKEN" "$first")
+    expect '^401 409$' xargs < <(sort probes)
+}
+
 echo "== Install"
 for host in host-{0,1,2,3}; do new_machine "$host"; done
 step installing-three-nodes-1 "kadmos init" "kadmos init --zone a,b,c --extra-name kv.example"
@@ -101,7 +107,7 @@ export revoked=secret-removed
 first=$KADMOS_TOKEN token=
 remove_entry="sed -i '/removed/d' $tokens"
 for host in host-{0,1}; do ssh "root@$host" "$remove_entry"; done
-{ change_tokens PUT paused cut && kadmos token add second --allow read,write,delete,admin > second.token; } &
+{ change_tokens PUT paused cut && kadmos token add operator --allow read,write,delete,admin > second.token; } &
 adding=$!
 step adding-a-token-1
 refute turning-on-policies-1 replace-files
@@ -208,8 +214,7 @@ expect '^tokens files: $' echo "tokens files: $(find kadmos-cluster/host-1 -name
 step adding-a-machine-2
 refute adding-a-machine-3 host-1
 install_on host-1
-(probe host-1 releases/1 "$KADMOS_TOKEN" "$first") # it has no policies file, and a revoked entry
-expect '^401 409$' xargs < <(sort probes)
+keeps_stored_access host-1 # it has no policies file, and a revoked entry
 verify adding-a-machine-3
 verify waiting-for-full-replication-1
 verify removing-an-entry-2
@@ -243,12 +248,34 @@ step recovery-1
 step recovering-from-quorum-loss-1
 grep -q 'were last changed at' "$steps/output"
 [[ $(< "$steps/output") != *"not repaired"* ]]
-expect 401 put_as "$first" host-0 carts/1
+keeps_stored_access host-0
 verify recovering-from-quorum-loss-2
 verify after-a-recovery-1
 step corrupt-values-1
 step corrupt-values-2
 refute waiting-for-full-replication-1 '"healthy":true'
 refute zones-1 '"survivesZoneLoss":false'
-step restoring-a-backup-1
+kadmos restore backup.ndjson.gz --keep-existing
 expect hello kadmos get greeting
+keeps_stored_access host-0
+
+echo "== Restore into a new cluster, whose first token the backup has revoked"
+stop_node host-0 KILL
+ssh root@host-0 'rm -r /var/lib/kadmos; KADMOS_CLUSTER_INITIALMEMBERS=host-0 systemctl enable --now kadmos'
+step_on host-0 restarting-nodes-2
+KADMOS_TOKEN=$first
+refute restoring-a-backup-1 'a token cannot revoke itself'
+step restoring-a-backup-2
+step restoring-a-backup-1
+KADMOS_TOKEN=$(< second.token)
+expect hello kadmos get greeting
+keeps_stored_access host-0
+
+echo "== Lose the token named operator"
+kadmos token create rescue --allow admin 2> rescue | ssh root@host-0 "cat >> $tokens"
+KADMOS_TOKEN=$(grep -oE '[0-9a-f]{64}' rescue)
+eventually prints operator kadmos token list
+step after-a-lockout-1
+step after-a-lockout-2
+expect 401 put_as "$(< second.token)" host-0 carts/1
+keeps_stored_access host-0

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.StoredAccess;
 
 /** A node is killed, and its write-ahead log is then torn or corrupt. LogRecoveryIT tries every byte of a log. */
 @Tag("long")
@@ -32,7 +33,7 @@ final class CorruptLogIT {
 
     @Test
     void aLoneNodeServesEverythingAfterATornWrite() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice"), PATIENT)) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice"), StoredAccess.settings(directory, PATIENT))) {
             ProcessNode alice = killedAfterWrites(cluster);
             byte[] log = Files.readAllBytes(log(alice));
             Files.write(log(alice), Arrays.copyOf(Arrays.copyOf(log, recordBytes(log) / 2), 4_096),
@@ -44,7 +45,7 @@ final class CorruptLogIT {
 
     @Test
     void aMemberRefusesACorruptLogAndRecoversFromItsPeers() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"), PATIENT)) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"), StoredAccess.settings(directory, PATIENT))) {
             ProcessNode alice = killedAfterWrites(cluster);
             byte[] log = Files.readAllBytes(log(alice));
             log[recordBytes(log) + LENGTH_OFFSET + 1] |= (byte) 0x80;
@@ -62,6 +63,7 @@ final class CorruptLogIT {
     private static ProcessNode killedAfterWrites(ProcessCluster cluster) throws Exception {
         cluster.form();
         ProcessNode alice = cluster.node("alice");
+        StoredAccess.store(alice);
         for (int i = 0; i < KEYS; i++) {
             assertThat(alice.put("key-" + i, "value " + i)).isEqualTo(201);
         }
@@ -72,6 +74,7 @@ final class CorruptLogIT {
     /** A read can get 503 while slots move to the new disk. */
     private static void assertThatAllKeysAreServed(ProcessNode node) throws Exception {
         node.awaitReady();
+        StoredAccess.verify(node);
         for (int i = 0; i < KEYS; i++) {
             var response = node.get("key-" + i);
             for (int attempt = 0; response.statusCode() == 503 && attempt < 10; attempt++) {

@@ -315,9 +315,9 @@ final class ControlPlaneIT {
         assertThat(release.awaitJob("kadmos-restore")).contains(kept);
         release.kubectl("delete", "job", "kadmos-restore");
         Files.writeString(Path.of(job), release.kubectl("set", "env", "--local", "-f", job, "-o", "yaml",
-                "FILE=" + kept[0]));
+                "FILE=" + kept[0], "OPTIONS=--tokens --policies"));
         release.kubectl("create", "-f", job);
-        assertThat(release.awaitJob("kadmos-restore")).contains("Restored 1 keys");
+        assertThat(release.awaitJob("kadmos-restore")).contains("Restored 1 keys", "the backup has no stored tokens");
         assertThat(client.run("admin", "get", "colour").output()).isEqualTo("red");
     }
 

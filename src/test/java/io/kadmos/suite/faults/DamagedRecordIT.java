@@ -17,10 +17,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.http.TokenFile;
 import io.kadmos.platform.rocksdb.StoredRows;
 import io.kadmos.testing.Command;
 import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.StoredAccess;
 
 /** Tests a single node with one corrupt row. No other replica can repair the row, so an operator must decide. */
 @Tag("long")
@@ -37,10 +39,11 @@ final class DamagedRecordIT {
     @Test
     void rejectsAndListsTheKeyUntilAnOperatorDiscardsIt() throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("damaged"), FreePorts.draw(),
-                List.of("--kadmos.peer.bind-host=127.0.0.1"));
+                List.of(StoredAccess.settings(directory, "--kadmos.peer.bind-host=127.0.0.1")));
         try (AutoCloseable _ = node::kill) {
             node.start();
             node.awaitReady();
+            StoredAccess.store(node);
             for (String key : SOUND) {
                 assertThat(node.put(key, "value of " + key)).isEqualTo(201);
             }
@@ -63,6 +66,7 @@ final class DamagedRecordIT {
             assertThat(node.put("color", "green")).isEqualTo(201);
             assertThat(node.get("color").body()).isEqualTo("green");
             assertThat(node.cluster("/damaged").get("keys")).isEmpty();
+            StoredAccess.verify(node);
         }
     }
 
@@ -90,7 +94,7 @@ final class DamagedRecordIT {
         URI uri = node.request("/cluster/export").build().uri();
         try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
             socket.setSoTimeout(60_000);
-            socket.getOutputStream().write(("GET /cluster/export " + protocol
+            socket.getOutputStream().write(("GET /cluster/export " + protocol + "\r\n" + TokenFile.ADMIN
                     + "\r\nHost: localhost\r\nConnection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -1,9 +1,9 @@
 package io.kadmos.suite.faults;
 
+import static io.kadmos.testing.StoredAccess.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.cli.Invocation;
-import io.kadmos.http.TokenFile;
 import io.kadmos.platform.rocksdb.TestVolume;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.StoredAccess;
 
 /** Tests guarantees while faults persist. */
 @Tag("long")
@@ -60,16 +60,12 @@ final class DegradedClusterIT {
 
     @Test
     void nodesWithEmptyDisksObeyTheTokensThatTheSurvivorKnows() throws Exception {
-        TokenFile tokens = new TokenFile(directory.resolve("tokens.yaml"));
-        tokens.write(TokenFile.token("reader", "", "read"));
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
-                "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens.path()).withFewSlots()) {
+                StoredAccess.settings(directory)).withFewSlots()) {
             cluster.form();
             ProcessNode alice = cluster.node("alice");
             await().atMost(TIMEOUT).until(() -> send(alice, "admin", "PUT /kv/secret", "value") < 300);
-            await().atMost(TIMEOUT).until(() -> send(alice, "admin", "PUT /cluster/tokens/stored",
-                    TokenFile.token("stored", "", "read, admin").replaceFirst(" *- ", "")) < 300);
-            await().atMost(TIMEOUT).until(() -> send(alice, "admin", "DELETE /cluster/tokens/reader", "") < 300);
+            StoredAccess.store(alice);
             List<ProcessNode> emptied = cluster.nodes().subList(1, 3);
             emptied.forEach(ProcessNode::kill);
             for (ProcessNode node : emptied) {
@@ -80,7 +76,7 @@ final class DegradedClusterIT {
             String localRead = "GET /kv/secret?consistency=local";
             for (ProcessNode node : emptied) {
                 node.await("reason");
-                assertThat(await().atMost(TIMEOUT).until(() -> send(node, "reader", localRead, ""), each -> each < 500))
+                assertThat(StoredAccess.awaitStatus(node, "reader", localRead, ""))
                         .isEqualTo(401);
                 await().atMost(TIMEOUT).until(() -> send(node, "stored", localRead, "") == 200);
                 assertThat(send(node, "stored", "GET /kv/secret", "")).isEqualTo(503);
@@ -91,13 +87,7 @@ final class DegradedClusterIT {
                         "http://" + bob.address()), "recover", "--yes");
                 assertThat(send(bob, "stored", "GET /kv/secret", "")).as(recovery.err()).isEqualTo(200);
             });
-            assertThat(send(bob, "reader", localRead, "")).isEqualTo(401);
+            cluster.nodes().forEach(StoredAccess::verify);
         }
-    }
-
-    private static int send(ProcessNode node, String token, String request, String body) throws Exception {
-        String[] words = request.split(" ", 2);
-        return node.send(node.request(words[1]).timeout(TIMEOUT).header("Authorization", "Bearer the-token-of-" + token)
-                .method(words[0], BodyPublishers.ofString(body)));
     }
 }

@@ -13,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.StoredAccess;
 import io.kadmos.testing.load.Phase;
 
 /**
@@ -29,9 +30,10 @@ final class DrainBesideDeadNodeIT {
     @Test
     void theDrainEndsAndTheNodeThatWasForceRemovedIsNotTrusted() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
-                "--kadmos.replication.replace-after=24h").withFewSlots()) {
+                StoredAccess.settings(directory, "--kadmos.replication.replace-after=24h")).withFewSlots()) {
             cluster.form();
             cluster.awaitWhole();
+            StoredAccess.store(cluster.node("dave"));
             ProcessNode leaver = cluster.node("carol");
             ProcessNode dead = cluster.node("dave");
             try (Phase phase = new Phase("a drain beside a dead node", cluster)) {
@@ -46,6 +48,7 @@ final class DrainBesideDeadNodeIT {
                 dead.start();
                 dead.await("\"reason\":\"rolled-back\"");
                 phase.end();
+                StoredAccess.verify(cluster.node("alice"));
                 System.out.println(phase);
             }
         }

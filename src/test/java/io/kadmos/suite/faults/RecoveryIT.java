@@ -14,6 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.StoredAccess;
 
 /** Two of four nodes are permanently lost, and an operator recovers the cluster from the two survivors. */
 @Tag("long")
@@ -29,9 +30,10 @@ final class RecoveryIT {
     @Test
     void slotsThatLostMostOfTheirDisksServeAgainWithWhatIsLeft() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
-                ProcessCluster.LONG_DEADLINE).withFewSlots()) {
+                StoredAccess.settings(directory, ProcessCluster.LONG_DEADLINE)).withFewSlots()) {
             cluster.form();
             ProcessNode alice = cluster.node("alice");
+            StoredAccess.store(alice);
             for (String key : KEYS) {
                 assertThat(alice.put(key, "value of " + key)).isEqualTo(201);
             }
@@ -60,6 +62,7 @@ final class RecoveryIT {
             assertThat(done.get("recovered").asInt()).isEqualTo(preview.get("slots").size());
             for (ProcessNode gateway : cluster.running()) {
                 gateway.awaitReady();
+                StoredAccess.verify(gateway);
                 for (String key : KEYS) {
                     assertThat(gateway.get(key).body()).as(key).isEqualTo("value of " + key);
                 }

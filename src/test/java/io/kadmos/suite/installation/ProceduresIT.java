@@ -37,11 +37,11 @@ import io.kadmos.testing.Script;
 final class ProceduresIT {
 
     private static final List<String> PAGES = List.of("installing", "deploying", "security", "operations", "backup",
-            "recovery", "upgrading", "policies", "reference/security");
+            "recovery", "upgrading", "policies", "reference/security", "reference/stored-access");
     /** These sections need a build, Docker, a second version or a cluster that is not from {@code kadmos init}. */
     private static final List<String> NOT_RUN = List.of("building-the-archive", "installing-another-version", "docker",
             "faster-startup", "turning-on-tokens-by-hand", "tls-and-client-certificates", "adding-a-node",
-            "rolling-upgrade");
+            "rolling-upgrade", "routes");
 
     @Test
     void everyStepWorksOnASecureClusterAndEveryCheckCanFail(@TempDir Path directory) throws Exception {
