@@ -86,7 +86,8 @@ record FileProblems(List<String> problems, List<String> warnings, List<String> k
         String name = file.text("setting").equals(CERTIFICATE) ? url : file.text("setting") + "=" + file.text("value");
         if (file.has("error") && file.text("setting").equals(TOKENS)) {
             problems.add(Terminal.escape("the tokens file of " + url + " is not in force, so entries that were"
-                    + " only removed from it still work, and the node cannot restart. Correct " + file.text("value") + ": " + file.text("error")));
+                    + " only removed from it still work, and the node cannot restart. Correct " + file.text("value")
+                    + ": " + file.text("error")));
         } else if (file.has("error")) {
             warnings.add(Terminal.escape(name + " is not in force on " + url + ": " + file.text("error")));
         }

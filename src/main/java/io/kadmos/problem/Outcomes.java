@@ -75,9 +75,10 @@ public final class Outcomes {
             case NotApplied.Reason reason -> describeReason(reason);
             case FailureCause.NoMajority(var silent) ->
                 "no majority of the key's replicas responded in time; silent nodes: " + String.join(", ", silent);
-            case FailureCause.FullDisks(var full, var silent) -> "a majority of the key's replicas must store it, but the"
-                    + " disks of these nodes are full: " + String.join(", ", full) + "; free space there"
-                    + (silent.isEmpty() ? "" : ", or start the silent nodes: " + String.join(", ", silent));
+            case FailureCause.FullDisks(var full, var silent) ->
+                "a majority of the key's replicas must store it, but the"
+                        + " disks of these nodes are full: " + String.join(", ", full) + "; free space there"
+                        + (silent.isEmpty() ? "" : ", or start the silent nodes: " + String.join(", ", silent));
             case FailureCause.CorruptKey(var key, var silent) -> describeCorruption(key, silent);
         };
     }

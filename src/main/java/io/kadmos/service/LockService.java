@@ -121,8 +121,9 @@ public final class LockService {
      * @throws Problem if the replicas cannot be asked
      */
     public boolean mayBeRetry(Requester requester, Key key, WriteOptions options) {
-        WriteOutcome earlier = store.earlierOutcome(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK, options,
-                new Write.Delete()));
+        WriteOutcome earlier = store
+                .earlierOutcome(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK, options,
+                        new Write.Delete()));
         if (earlier instanceof NotApplied(var cause)) {
             throw Outcomes.notApplied(cause);
         }

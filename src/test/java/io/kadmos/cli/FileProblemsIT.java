@@ -63,6 +63,7 @@ final class FileProblemsIT {
         write(FILE.replace(LEAKED, LEAKED.replaceFirst("sha256: \"\\w+\", ", "")));
         await().atMost(RELOAD).until(() -> status(url()).exitCode() == 1);
         assertThat(status(url()).out()).contains("Problem: the tokens file of " + url() + " is not in force",
+                "entries that were only removed from it still work",
                 "line 3, token leaked: sha256 is missing; to revoke a token, remove its whole entry");
         assertThat(tokens).extracting(FileProblemsIT::read).containsOnly(404);
 

@@ -131,7 +131,8 @@ final class StoredAccessIT {
             atOnce(node, Stream.concat(Stream.of("policy apply --replace-files --prune " + next),
                     IntStream.range(0, 12).mapToObj(i -> "token add t" + i)).toArray(String[]::new));
             assertThat(run(node, ADMIN, "token list --json").json().list("tokens", Json.class)).hasSize(15);
-            assertThat(run(node, ADMIN, "status").out()).contains("p.yaml: the file has no effect", "overwrite the file with the output of kadmos policy get");
+            assertThat(run(node, ADMIN, "status").out()).contains("p.yaml: the file has no effect",
+                    "overwrite the file with the output of kadmos policy get");
             Files.writeString(next, "policies: [{prefix: releases/, quota: 1MB}]");
             assertThat(run(node, ADMIN, "policy apply " + next).err()).contains("releases/ is no longer write-once");
             assertThat(run(node, ADMIN, "policy reset").err()).contains("each node whose file lacks them: releases/");

@@ -33,7 +33,8 @@ final class CorruptLogIT {
 
     @Test
     void aLoneNodeServesEverythingAfterATornWrite() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice"), StoredAccess.settings(directory, PATIENT))) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice"),
+                StoredAccess.settings(directory, PATIENT))) {
             ProcessNode alice = killedAfterWrites(cluster);
             byte[] log = Files.readAllBytes(log(alice));
             Files.write(log(alice), Arrays.copyOf(Arrays.copyOf(log, recordBytes(log) / 2), 4_096),
@@ -45,7 +46,8 @@ final class CorruptLogIT {
 
     @Test
     void aMemberRefusesACorruptLogAndRecoversFromItsPeers() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"), StoredAccess.settings(directory, PATIENT))) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
+                StoredAccess.settings(directory, PATIENT))) {
             ProcessNode alice = killedAfterWrites(cluster);
             byte[] log = Files.readAllBytes(log(alice));
             log[recordBytes(log) + LENGTH_OFFSET + 1] |= (byte) 0x80;

@@ -22,7 +22,8 @@ public record Command(Process process, Path outFile, Path errFile) {
                 .redirectError(err.toFile());
         builder.environment().put("KADMOS_URL",
                 nodes.stream().map(node -> "http://" + node.address()).collect(Collectors.joining(",")));
-        nodes.stream().flatMap(node -> node.token().stream()).forEach(token -> builder.environment().put("KADMOS_TOKEN", token));
+        nodes.stream().flatMap(node -> node.token().stream())
+                .forEach(token -> builder.environment().put("KADMOS_TOKEN", token));
         return new Command(builder.start(), out, err);
     }
 

@@ -313,7 +313,8 @@ public final class ProcessNode {
 
     /** A request to the node's gateway. */
     public HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path)).timeout(REQUEST_TIMEOUT);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path))
+                .timeout(REQUEST_TIMEOUT);
         token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
         return request;
     }

@@ -41,8 +41,10 @@ public final class StoredAccess {
     /** Makes all changes at once, because each takes three seconds. */
     public static void store(ProcessNode node) {
         String entry = TokenFile.token("stored", "", "read, write, admin").replaceFirst(" *- ", "");
-        assertThat(Map.of("PUT /cluster/tokens/stored", entry, "DELETE /cluster/tokens/reader", "", "PUT /cluster/policies",
-                "policies: [{prefix: once/, write-once: true}]").entrySet().stream()
+        assertThat(Map
+                .of("PUT /cluster/tokens/stored", entry, "DELETE /cluster/tokens/reader", "", "PUT /cluster/policies",
+                        "policies: [{prefix: once/, write-once: true}]")
+                .entrySet().stream()
                 .gather(Gatherers.mapConcurrent(3, each -> awaitStatus(node, "admin", each.getKey(), each.getValue()))))
                 .allMatch(status -> status < 300);
     }
@@ -59,9 +61,11 @@ public final class StoredAccess {
     }
 
     /** Sends a request such as {@code GET /kv/a} with the token of a name. */
-    public static int send(ProcessNode node, String token, String request, String body) throws IOException, InterruptedException {
+    public static int send(ProcessNode node, String token, String request, String body)
+            throws IOException, InterruptedException {
         String[] words = request.split(" ", 2);
         return node.send(node.request(words[1]).timeout(TIMEOUT)
-                .setHeader("Authorization", "Bearer the-token-of-" + token).method(words[0], BodyPublishers.ofString(body)));
+                .setHeader("Authorization", "Bearer the-token-of-" + token)
+                .method(words[0], BodyPublishers.ofString(body)));
     }
 }

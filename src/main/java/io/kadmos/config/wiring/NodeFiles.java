@@ -49,7 +49,9 @@ record NodeFiles(ReloadTimer timer, SslBundles bundles, Environment environment,
     private State state(Reloaded<?, ?> file) {
         String[] setting = file.setting().split("=", 2);
         List<String> ofCluster = switch (file.current()) {
-            case AccessTokens _ -> Stream.concat(authenticator.orElseThrow().fileWarnings().stream(), inForce.sizeWarnings().stream()).toList();
+            case AccessTokens _ ->
+                Stream.concat(authenticator.orElseThrow().fileWarnings().stream(), inForce.sizeWarnings().stream())
+                        .toList();
             case Policies _ -> inForce.policyFileWarnings();
             default -> List.of();
         };

@@ -102,7 +102,10 @@ final class RegisterParts {
         transactions = new Transactions(client, locks, new TransactionQueue(context.loop()), features);
         abandoned = new AbandonedTransactions(replica, client, locks);
         client.handleLocksWith(locks);
-        client.gateway().diagnosis().useNames(node -> node.equals(context.self().node()) ? Optional.of(membership.introduction().nodeName()) : membership.peer(node).map(Peer::name));
+        client.gateway().diagnosis()
+                .useNames(node -> node.equals(context.self().node())
+                        ? Optional.of(membership.introduction().nodeName())
+                        : membership.peer(node).map(Peer::name));
         // Each part of the protocol came in the same version as the feature.
         client.acceptEarlyAt(peer -> supports(membership, peer, Feature.TRANSACTIONS),
                 peer -> supports(membership, peer, Feature.SLOT_PREFIXES));

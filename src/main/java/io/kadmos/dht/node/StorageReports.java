@@ -106,7 +106,8 @@ final class StorageReports implements ClusterSpace {
 
     @Override
     public boolean isAtReserve(Id node) {
-        return of(node).filter(report -> report.isFull() && report.bytesUntilReserve() <= Body.MAX_VALUE_BYTES).isPresent();
+        return of(node).filter(report -> report.isFull() && report.bytesUntilReserve() <= Body.MAX_VALUE_BYTES)
+                .isPresent();
     }
 
     @Override

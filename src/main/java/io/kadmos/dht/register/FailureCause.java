@@ -5,7 +5,8 @@ import java.util.List;
 import io.kadmos.dht.id.Key;
 
 /** Why an operation has no result (protocol.md R31). Immutable. */
-public sealed interface FailureCause permits NotApplied.Reason, FailureCause.NoMajority, FailureCause.FullDisks, FailureCause.CorruptKey {
+public sealed interface FailureCause
+        permits NotApplied.Reason, FailureCause.NoMajority, FailureCause.FullDisks, FailureCause.CorruptKey {
 
     /**
      * Too many members of a slot have stopped responding to this node.

@@ -81,7 +81,8 @@ public final class LockWaits {
      * Returns the grant. If the time is up first, it sets the ticket on the response and returns the state of the lock,
      * which may be absent while it is another waiter's turn. A failure of the cluster has the ticket too.
      */
-    public Reserved<Result> acquire(Exchange exchange, Key key, Bytes holder, WriteOptions options, Attempt attempt) throws IOException {
+    public Reserved<Result> acquire(Exchange exchange, Key key, Bytes holder, WriteOptions options, Attempt attempt)
+            throws IOException {
         long untilNanos = System.nanoTime()
                 + LongPolls.timeout(new Query(exchange.request().getQueryString())).toNanos();
         long ticket = ticketOf(exchange.request());

@@ -117,8 +117,9 @@ public final class AccessInForce {
     /** Reports a policies file whose content is not in force. */
     public List<String> policyFileWarnings() {
         return stored.isPresent() && ofFile.isPresent() && !stored.equals(ofFile)
-                ? List.of("the file has no effect, because the cluster stores other policies; to keep those, overwrite the"
-                        + " file with the output of kadmos policy get. Delete the file only together with the setting")
+                ? List.of("the file has no effect, because the cluster stores other policies; to keep those,"
+                        + " overwrite the file with the output of kadmos policy get. Delete the file only together"
+                        + " with the setting")
                 : List.of();
     }
 }

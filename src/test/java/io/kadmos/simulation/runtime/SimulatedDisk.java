@@ -306,7 +306,7 @@ public final class SimulatedDisk {
     }
 
     /** The disk as one process sees it. */
-    private final class Session implements Disk {
+    private final class Session implements SimulatedVolume.Mounted {
 
         private final SimulatedLoop loop;
         private boolean syncing;
@@ -376,23 +376,8 @@ public final class SimulatedDisk {
         }
 
         @Override
-        public boolean isFull() {
-            return usage().freeBytes() <= 0;
-        }
-
-        @Override
-        public long bytesUntilReserve() {
-            return volume.bytesUntilReserve();
-        }
-
-        @Override
-        public long bytesForRewrites() {
-            return volume.bytesForRewrites();
-        }
-
-        @Override
-        public Usage usage() {
-            return volume.usage();
+        public SimulatedVolume volume() {
+            return volume;
         }
 
         @Override

@@ -23,6 +23,32 @@ public final class SimulatedVolume {
     private int refusedWrites;
     private int reportedScale = 1;
 
+    /** A disk that reports the space of a volume. */
+    interface Mounted extends Disk {
+
+        SimulatedVolume volume();
+
+        @Override
+        default boolean isFull() {
+            return usage().freeBytes() <= 0;
+        }
+
+        @Override
+        default long bytesUntilReserve() {
+            return volume().bytesUntilReserve();
+        }
+
+        @Override
+        default long bytesForRewrites() {
+            return volume().bytesForRewrites();
+        }
+
+        @Override
+        default Usage usage() {
+            return volume().usage();
+        }
+    }
+
     /** Shrinks the volume, so that this many bytes remain below the watermark. The number may be negative. */
     public void leaveFree(long bytes) {
         watermark = usedBytes + bytes;

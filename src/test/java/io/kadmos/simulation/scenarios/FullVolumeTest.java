@@ -43,7 +43,8 @@ class FullVolumeTest {
     @Test
     void oldKeysStayReadableAfterAMoveWhileVolumesAreFullAndAMinorityIsDown() {
         LongStream.rangeClosed(1, Long.getLong("simulation.seeds", 12)).forEach(
-                seed -> assertThat(FullVolumeScenarios.fullAfterAMove(seed)).as("seed %d", seed).isEqualTo(Ending.HELD));
+                seed -> assertThat(FullVolumeScenarios.fullAfterAMove(seed)).as("seed %d", seed)
+                        .isEqualTo(Ending.HELD));
     }
 
     @Test

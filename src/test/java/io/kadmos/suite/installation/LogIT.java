@@ -94,8 +94,9 @@ final class LogIT {
     void reportsOnlyASuccessfulStartToSystemdAndMarksThePriorityOfEachLine() throws Exception {
         Tool.named("python3");
         ProcessNode node = new ProcessNode(directory.resolve("alone"), FreePorts.draw(), List.of());
-        node.environment().putAll(Map.of("NOTIFY_SOCKET", directory.resolve("notify").toString(), "JOURNAL_STREAM", "1:2",
-                "LOG_PRIORITY_PREFIX", "true"));
+        node.environment()
+                .putAll(Map.of("NOTIFY_SOCKET", directory.resolve("notify").toString(), "JOURNAL_STREAM", "1:2",
+                        "LOG_PRIORITY_PREFIX", "true"));
         assertThat(Path.of("src/dist/systemd/kadmos.service")).content().contains("\nType=notify\n",
                 "LOG_PRIORITY_PREFIX=true");
         try (AutoCloseable _ = node::kill; Script systemd = Script.start(directory, Map.of(), """
@@ -112,7 +113,8 @@ final class LogIT {
 
             assertThat(systemd.succeed(Duration.ofMinutes(3))).isEqualTo("READY=1\n");
             assertThat(node.readiness()).contains("reason");
-            assertThat(node.output().lines()).allMatch(line -> line.matches("<3>.* ERROR .*|<4>.* WARN .*|<6>.* INFO .*"));
+            assertThat(node.output().lines())
+                    .allMatch(line -> line.matches("<3>.* ERROR .*|<4>.* WARN .*|<6>.* INFO .*"));
         }
     }
 

@@ -149,8 +149,8 @@ public final class AccessRegisters {
     }
 
     /**
-     * Merges what any one member of each register holds; empty if none responds. The first register is left out, because
-     * only there can a member hold an edit that was never chosen.
+     * Merges what any one member of each register holds; empty if none responds. The first register is left out,
+     * because only there can a member hold an edit that was never chosen.
      */
     void readWithoutQuorum(Call call, Consumer<Optional<AccessDocument>> done) {
         Set<AccessDocument> found = new LinkedHashSet<>();
