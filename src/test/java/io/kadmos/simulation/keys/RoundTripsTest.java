@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
@@ -88,11 +91,49 @@ class RoundTripsTest {
         assertThat(Stream.of(Kind.values()).map(kind -> row(situation, kind))).containsExactlyElementsOf(published);
     }
 
-    private static String row(Situation situation, Kind kind) {
+    /** A lock alternates plain and keyed writes. The median would hide one slow write in six. */
+    @ParameterizedTest
+    @ValueSource(strings = {"K", "KP", "PK", "KPP", "KKKKP"})
+    void everyWriteOfAChainTakesOneRoundTripExceptTheFirstThatEvictsAKeyedWrite(String pattern) {
+        Scenario scenario = distantNodes(Situation.REPLICA);
+        List<Long> roundTrips = pattern.repeat(60 / pattern.length()).chars()
+                .mapToObj(kind -> new Client(scenario, List.of(Key.of("busy")), 1 << 10, kind == 'K').roundTrips(Kind.PUT))
+                .toList();
+
+        int first = WriteHistory.REMEMBERED + pattern.indexOf('K');
+        assertThat(roundTrips.subList(0, first)).containsOnly(1L);
+        assertThat(roundTrips.get(first)).isEqualTo(3);
+        assertThat(roundTrips.subList(first + 1, 60)).containsOnly(1L);
+    }
+
+    /** Each of three replicas syncs every write, and six idempotency records in at most two syncs (protocol.md R30). */
+    @Test
+    void aKeyedWriteOfABusyKeyTakesAboutFourSyncs() {
+        Scenario scenario = distantNodes(Situation.REPLICA);
+        Client client = new Client(scenario, List.of(Key.of("busy")), 1 << 10, true);
+        client.fillHistory();
+        scenario.network().distance(Duration.ZERO);
+        LongSupplier syncs = () -> scenario.cluster().present().stream().mapToLong(each -> each.disk().syncs()).sum();
+        long before = syncs.getAsLong();
+
+        for (int i = 0; i < 120; i++) {
+            assertThat(scenario.join(client.send(Kind.PUT))).isTrue();
+            scenario.pass(Duration.ofMillis(10));
+        }
+
+        assertThat((syncs.getAsLong() - before) / 120.0).isBetween(3.0, 4.2);
+    }
+
+    private static Scenario distantNodes(Situation situation) {
         Scenario scenario = new Scenario(SimulationOptions.calm(1, situation.nodes).withSpares(1, situation.copies));
         scenario.network().conditions(new NetworkConditions(Duration.ZERO, 0, 0, 0, 0));
         scenario.network().distance(ROUND_TRIP.dividedBy(2));
         scenario.pass(Duration.ofSeconds(5));
+        return scenario;
+    }
+
+    private static String row(Situation situation, Kind kind) {
+        Scenario scenario = distantNodes(situation);
         Iterator<Key> keys = Stream.iterate(0, i -> i + 1).map(i -> Key.of("key-" + i)).filter(key -> scenario.cluster()
                 .members(key).contains(scenario.machine(0)) != (situation == Situation.NO_REPLICA)).iterator();
         List<Client> clients = Stream.of(false, true).flatMap(isKeyed -> SIZES.stream()

@@ -49,6 +49,7 @@ public final class SimulatedDisk {
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
     private long reads;
+    private long syncs;
     private long rangesRead;
     private long rowNanos;
     private long scansEndNanos;
@@ -264,6 +265,10 @@ public final class SimulatedDisk {
         return reads;
     }
 
+    public long syncs() {
+        return syncs;
+    }
+
     /** How many scans there were so far. */
     public long rangesRead() {
         return rangesRead;
@@ -405,6 +410,7 @@ public final class SimulatedDisk {
                 return;
             }
             syncing = true;
+            syncs++;
             int batches = unsynced.size();
             after(health.syncNanos(random), () -> synced(batches));
         }
