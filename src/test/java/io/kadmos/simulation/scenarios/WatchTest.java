@@ -68,6 +68,22 @@ class WatchTest {
 
     /** An identity round would preempt the write and transfer the whole value again. */
     @Test
+    void goesLivePromptlyIfWritesAreUnderWayWhenTheFirstWatchBegins() {
+        cluster.put(1, "lock", "x");
+        cluster.cluster().present().forEach(each -> each.disk().hang(true));
+        var _ = cluster.machine(1).node().orElseThrow().write(Key.of("lock"),
+                cluster.mutation(new Effect.Delete()), Call.within(Scenario.TIMEOUT));
+        cluster.pass(Duration.ofMillis(5));
+        cluster.world().scheduler().after(Duration.ofMillis(5).toNanos(),
+                () -> cluster.cluster().present().forEach(each -> each.disk().hang(false)));
+        long began = cluster.world().scheduler().nowNanos();
+
+        watch(0, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
+
+        assertThat(Duration.ofNanos(cluster.world().scheduler().nowNanos() - began)).isLessThan(Duration.ofMillis(200));
+    }
+
+    @Test
     void leavesTheWriteOfALargeValueItsTime() {
         Key key = Key.of("users/photo");
         List<Member> members = cluster.cluster().configurations(SimulationOptions.FEW_SLOTS.slotOf(key.id())).getFirst()
