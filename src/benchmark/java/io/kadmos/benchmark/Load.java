@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -69,7 +71,14 @@ final class Load {
     }
 
     /** Statistics shared by all clients. Thread-safe. */
-    private record Tally(Histogram latencies, Histogram refusals, LongAdder wrong, LongAdder cutOff, List<Gaps> gaps) {}
+    private record Tally(Histogram latencies, Histogram refusals, LongAdder wrong, LongAdder cutOff, List<Gaps> gaps) {
+
+        Outcome outcome(long startNanos, long fewest) {
+            return new Outcome(latencies, refusals, wrong.sum(), cutOff.sum(),
+                    Collections.max(gaps.stream().map(Gaps::longest).toList()),
+                    Duration.ofNanos(System.nanoTime() - startNanos), fewest);
+        }
+    }
 
     /** Tracks the longest interval between the responses of one node. Thread-safe. */
     private static final class Gaps {
@@ -119,14 +128,28 @@ final class Load {
         List<Session> sessions = sideBySide(options.connections(),
                 client -> () -> new Session(work, client, ports, options));
         long startNanos = System.nanoTime(); // start the schedule after the clients have connected
-        Tally tally = new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(),
-                new LongAdder(),
-                Stream.generate(Gaps::new).limit(Math.min(ports.size(), options.connections())).toList());
+        Tally tally = newTally();
         List<Long> responded = sideBySide(options.connections(),
                 client -> () -> run(sessions.get(client), client, startNanos, span, tally));
-        return new Outcome(tally.latencies(), tally.refusals(), tally.wrong().sum(), tally.cutOff().sum(),
-                Collections.max(tally.gaps().stream().map(Gaps::longest).toList()),
-                Duration.ofNanos(System.nanoTime() - startNanos), Collections.min(responded));
+        return tally.outcome(startNanos, Collections.min(responded));
+    }
+
+    /** Runs one client, which sends a request of each workload in turn. */
+    Map<Work, Outcome> runInTurn(List<Work> works, Duration span) throws InterruptedException {
+        // The schedule of a fixed rate lets the connections take turns.
+        Load shared = new Load(ports.subList(0, 1), options.withRate(works.size(), options.rate()));
+        List<Session> sessions = sideBySide(works.size(), i -> () -> new Session(works.get(i), 0, ports, options));
+        long startNanos = System.nanoTime();
+        return sideBySide(works.size(), i -> () -> {
+            Tally tally = shared.newTally();
+            long responded = shared.run(sessions.get(i), i, startNanos, span, tally);
+            return Map.entry(works.get(i), tally.outcome(startNanos, responded));
+        }).stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private Tally newTally() {
+        return new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(), new LongAdder(),
+                Stream.generate(Gaps::new).limit(Math.min(ports.size(), options.connections())).toList());
     }
 
     static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {

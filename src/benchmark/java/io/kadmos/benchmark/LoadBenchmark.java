@@ -40,6 +40,9 @@ public final class LoadBenchmark {
     private static final int TOO_MANY_CONNECTIONS = 1_500;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+    private static final int ORDINARY_RATE = 100;
+    private static final int ORDINARY_MINUTES = 10;
+
     private LoadBenchmark() {}
 
     /** The measurements of one workload in one round. */
@@ -73,9 +76,14 @@ public final class LoadBenchmark {
             for (LoadOptions cluster : clusters) {
                 System.out.println(cluster);
                 benches.add(Bench.start(cluster));
-                benches.getLast().warmUp();
             }
             printHead();
+            if (options.setup().contains(Setup.ONE_CLIENT)) {
+                Load.sideBySide(benches.size(), index -> benches.get(index)::serveOneClient);
+            }
+            for (Bench bench : benches) {
+                bench.warmUp();
+            }
             for (int round = 0; round < options.rounds(); round++) {
                 for (Work work : options.works()) {
                     for (Bench bench : benches) {
@@ -112,6 +120,22 @@ public final class LoadBenchmark {
             return new Bench(options, nodes, new Load(nodes.ports(), options), new EnumMap<>(Work.class));
         }
 
+        /** Prints the latencies of each minute, from the start of the cluster on. */
+        Bench serveOneClient() throws InterruptedException {
+            List<Work> works = options.works();
+            Load steady = new Load(nodes.ports(), options.withRate(1, ORDINARY_RATE));
+            for (int minute = 1; minute <= ORDINARY_MINUTES; minute++) {
+                CpuTime before = CpuTime.of(nodes.pids());
+                Map<Work, Outcome> outcomes = steady.runInTurn(works, Duration.ofMinutes(1));
+                long requests = outcomes.values().stream().mapToLong(each -> each.latencies().getTotalCount()).sum();
+                System.out.printf("%s, minute %d: %.0f µs of CPU per request; %s%n", options.name(), minute,
+                        CpuTime.of(nodes.pids()).since(before).total() / MICROS / requests,
+                        works.stream().map(work -> work + " " + percentiles(outcomes.get(work).latencies()) + " ms, "
+                                + outcomes.get(work).failed() + " failed").collect(Collectors.joining("; ")));
+            }
+            return this;
+        }
+
         /** Runs without a fixed rate: at a rate that cold nodes cannot sustain, the warm-up would take much longer. */
         void warmUp() throws InterruptedException {
             Load unbounded = new Load(nodes.ports(), options.withoutRate(options.connections()));
@@ -136,6 +160,7 @@ public final class LoadBenchmark {
             for (LoadOptions.Ending ending : options.endings()) {
                 System.out.println(options.name() + " " + switch (ending) {
                     case IDLE -> idle(span);
+                    case ONE_WRITER -> oneWriter(span);
                     case OVERLOAD -> crowd(BUSY_CONNECTIONS, span) + "\n" + crowd(TOO_MANY_CONNECTIONS, span);
                     case KILL -> kill(span);
                     case DRAIN -> drain(span);
@@ -148,6 +173,27 @@ public final class LoadBenchmark {
             Thread.sleep(span);
             double cores = (double) CpuTime.of(nodes.pids()).since(before).total() / span.toNanos();
             return "idle: %.1f %% of a core for each node".formatted(PERCENT * cores / nodes.pids().size());
+        }
+
+        private String oneWriter(Duration span) throws IOException, InterruptedException {
+            Load steady = new Load(nodes.ports(), options.withRate(1, 2 * ORDINARY_RATE));
+            // After shared rounds, each key needs up to a whole history of writes to store its records ahead again.
+            new Load(nodes.ports(), options.withoutRate(1)).run(Work.PUT_KEYED, span.multipliedBy(options.rounds()));
+            List<Measured> measured = new ArrayList<>();
+            double before = syncs();
+            for (int round = 0; round < options.rounds(); round++) {
+                measured.add(Measured.of(steady, Work.PUT_KEYED, span, nodes.pids()));
+            }
+            return "one writer %s %.2f syncs per write".formatted(row(Work.PUT_KEYED, measured),
+                    (syncs() - before) / measured.stream().mapToLong(Measured::requests).sum());
+        }
+
+        private double syncs() throws IOException {
+            double sum = 0;
+            for (int port : nodes.managementPorts()) {
+                sum += options.store().isKadmos() ? Metrics.of(port).sum("kadmos_storage_sync_seconds_count") : Double.NaN;
+            }
+            return sum;
         }
 
         private String crowd(int ofEachNode, Duration span) throws IOException, InterruptedException {

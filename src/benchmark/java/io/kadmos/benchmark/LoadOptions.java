@@ -30,6 +30,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
     enum Ending {
         /** No client sends requests. */
         IDLE,
+        /** One client sends 200 keyed writes per second, for as many rounds as the workloads. */
+        ONE_WRITER,
         /** The first workload at the optimal number of clients, then at far more than the nodes admit. */
         OVERLOAD,
         /** The first workload through all nodes but one, which is killed after a quarter of the time. */
@@ -88,7 +90,11 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
 
     /** A copy with this number of connections and an unlimited request rate. */
     LoadOptions withoutRate(int clients) {
-        return new LoadOptions(store, nodes, java, works, clients, 0, keys, valueBytes, warmUpSeconds, seconds, rounds,
+        return withRate(clients, 0);
+    }
+
+    LoadOptions withRate(int clients, int perSecond) {
+        return new LoadOptions(store, nodes, java, works, clients, perSecond, keys, valueBytes, warmUpSeconds, seconds, rounds,
                 setup, endings);
     }
 

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import tools.jackson.databind.JsonNode;
 
 import io.kadmos.client.KadmosClient;
@@ -25,6 +27,9 @@ public final class LockBenchmark {
     private final AtomicInteger turns = new AtomicInteger();
     private final AtomicInteger longestWait = new AtomicInteger();
     private final AtomicBoolean isHeld = new AtomicBoolean();
+    /** From the end of one holder's work to the start of the next one's, in microseconds. */
+    private final Histogram handovers = new ConcurrentHistogram(3);
+    private volatile long releasedNanos;
 
     private LockBenchmark(LoadOptions options, Nodes nodes) {
         this.options = options;
@@ -58,6 +63,7 @@ public final class LockBenchmark {
     private void measure(String name, int seconds) throws IOException, InterruptedException {
         turns.set(0);
         longestWait.set(0);
+        handovers.reset();
         double before = requests();
         long startNanos = System.nanoTime();
         BooleanSupplier continues = () -> System.nanoTime() - startNanos < Duration.ofSeconds(seconds).toNanos();
@@ -71,8 +77,9 @@ public final class LockBenchmark {
             return worker;
         });
         double rate = turns.get() * 1e9 / (System.nanoTime() - startNanos);
-        System.out.printf("%s, %s: %d turns, %.1f per second, longest wait %d turns, %.2f requests per turn%n",
-                options.store(), name, turns.get(), rate, longestWait.get(), (requests() - before) / turns.get());
+        System.out.printf("%s, %s: %d turns, %.1f per second, longest wait %d turns, %.2f requests per turn,"
+                + " handover %.1f ms at the median and %.1f ms at most%n",
+                options.store(), name, turns.get(), rate, longestWait.get(), (requests() - before) / turns.get(), handovers.getValueAtPercentile(50) / 1e3, handovers.getMaxValue() / 1e3);
     }
 
     /** The workers of etcd send two requests per turn, and never retry. */
@@ -115,8 +122,12 @@ public final class LockBenchmark {
         if (isHeld.getAndSet(true)) {
             throw new IllegalStateException("the lock has two holders");
         }
+        if (turns.get() > 0) {
+            handovers.recordValue((System.nanoTime() - releasedNanos) / 1_000);
+        }
         longestWait.accumulateAndGet(turns.getAndIncrement() - arrival, Math::max);
         Thread.sleep(WORK);
+        releasedNanos = System.nanoTime();
         isHeld.set(false);
     }
 }

@@ -60,7 +60,7 @@ final class Session implements AutoCloseable {
     /** Sends the next request, which was due at {@code dueNanos}, and verifies the response. */
     Done next(SplittableRandom random, long dueNanos) throws IOException {
         return switch (work) {
-            case GET, LOCAL, PUT, PUT_KEYED, MIX -> new Done(isRight(random), dueNanos);
+            case GET, LOCAL, PUT, PUT_KEYED, PUT_NEW, MIX -> new Done(isRight(random), dueNanos);
             case BATCH, BATCH_GET -> new Done(isBatchRight(random), dueNanos);
             case ADD, ADD_KEYED -> new Done(isSumRight(), dueNanos);
             case HOT -> new Done(isSwapped(), dueNanos);
@@ -87,8 +87,8 @@ final class Session implements AutoCloseable {
     private boolean isRight(SplittableRandom random) throws IOException {
         int key = random.nextInt(options.keys());
         if (work.drawsWrite(random)) {
-            Store.Request put = store.put(writtenName(key), value(key, options));
-            Client.Answer reply = work == Work.PUT_KEYED && store.isKadmos()
+            Store.Request put = store.put(work == Work.PUT_NEW ? "new-" + random.nextLong() : writtenName(key), value(key, options));
+            Client.Answer reply = (work == Work.PUT_KEYED || work == Work.PUT_NEW) && store.isKadmos()
                     ? kadmos().ask(put.method(), put.path(), Client.idempotencyKey(), put.body())
                     : connection.ask(put);
             return reply.status() < FIRST_FAILURE;

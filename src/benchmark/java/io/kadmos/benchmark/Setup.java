@@ -12,7 +12,9 @@ enum Setup {
     /** It is secured; see {@link Tls}. */
     TLS,
     /** The last Kadmos node joins after the keys were written, which gives its slots a new epoch. */
-    JOIN;
+    JOIN,
+    /** In the load benchmark, one client sends 100 requests per second for ten minutes, and each minute is printed. */
+    ONE_CLIENT;
 
     /** Starts a cluster, writes its keys, and takes the steps that the options ask for. */
     static Nodes start(LoadOptions options) throws IOException, InterruptedException {

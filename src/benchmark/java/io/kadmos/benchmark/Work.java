@@ -12,6 +12,8 @@ enum Work {
     PUT(100, ""),
     /** The same with an {@code Idempotency-Key}. etcd has no such header, and runs the plain write. */
     PUT_KEYED(100, ""),
+    /** The same for keys that do not exist yet. */
+    PUT_NEW(100, ""),
     /** 90% reads and 10% writes. */
     MIX(10, ""),
     /** A hundred writes in one request. */
@@ -58,7 +60,7 @@ enum Work {
     /** Whether the benchmark can run this workload on a store. */
     boolean runsOn(Store store) {
         return switch (this) {
-            case GET, PUT, PUT_KEYED, MIX -> true;
+            case GET, PUT, PUT_KEYED, PUT_NEW, MIX -> true;
             case TXN, TXN_KEYED, TXN_HOT, TXN_GET -> store != Store.ETCD_GRPC;
             default -> store.isKadmos();
         };
