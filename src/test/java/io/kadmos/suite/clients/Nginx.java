@@ -9,17 +9,14 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
 
 import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.Tool;
 
-/** The nginx of this machine in front of one node, with a bare proxy_pass and with the documented configuration. */
+/** The nginx of this machine in front of nodes, with a bare proxy_pass and with the documented configuration. */
 final class Nginx implements AutoCloseable {
 
-    private static final Path DOCUMENT = Path.of("docs/reference/proxies.md");
-    private static final Pattern CONFIGURATION = Pattern.compile("(?s)```nginx\\R(.*?)```");
     /** One process under the test's own user, with every file in the test's directory. Opens the http block. */
     private static final String PREAMBLE = """
             daemon off;
@@ -42,7 +39,7 @@ final class Nginx implements AutoCloseable {
 
     /** Starts nginx in front of a node without TLS. */
     Nginx(Tool nginx, Path directory, int nodePort) throws IOException {
-        this(nginx, directory, documented("127.0.0.1:" + nodePort) + """
+        this(nginx, directory, ProxyConfiguration.nginx(List.of("127.0.0.1:" + nodePort)) + """
                 server {
                     listen 8001;
                     client_max_body_size 9m;
@@ -66,14 +63,6 @@ final class Nginx implements AutoCloseable {
             return true;
         });
         assertThat(process.isAlive()).as("nginx is running: %s", Files.readString(log)).isTrue();
-    }
-
-    /** The documented configuration for a node's address. */
-    static String documented(String address) throws IOException {
-        Matcher block = CONFIGURATION.matcher(Files.readString(DOCUMENT));
-        assertThat(block.find()).as("%s has an nginx configuration", DOCUMENT).isTrue();
-        assertThat(block.group(1)).contains("listen 8000;", "127.0.0.1:8080;");
-        return block.group(1).replace("127.0.0.1:8080;", address + ";");
     }
 
     /** The port that replaces 8000. */

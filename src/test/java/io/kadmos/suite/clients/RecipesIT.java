@@ -319,16 +319,8 @@ final class RecipesIT {
             return direct.toString().replace("127.0.0.1", "localhost");
         }
         if (proxy == null) {
-            String tls = """
-                    listen 8000 ssl;
-                    ssl_certificate %1$s;
-                    ssl_certificate_key %1$s;
-                    proxy_ssl_verify on;
-                    proxy_ssl_trusted_certificate %2$s;
-                    proxy_ssl_name localhost;
-                    """.formatted(fromInit(direct.getHost() + "/tls.pem"), fromInit("ca.crt"));
-            proxy = new Nginx(Tool.named("nginx"), clusterDirectory, Nginx.documented(direct.getAuthority())
-                    .replace("proxy_pass http:", "proxy_pass https:").replace("listen 8000;", tls));
+            proxy = new Nginx(Tool.named("nginx"), clusterDirectory, ProxyConfiguration.nginxWithTls(
+                    List.of(direct.getAuthority()), fromInit(direct.getHost() + "/tls.pem"), fromInit("ca.crt")));
         }
         return "https://localhost:" + proxy.documentedPort() + "/kadmos";
     }

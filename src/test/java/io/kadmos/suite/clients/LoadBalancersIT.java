@@ -1,0 +1,132 @@
+package io.kadmos.suite.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import io.kadmos.http.RunningGateway;
+import io.kadmos.testing.FaultyProxy;
+import io.kadmos.testing.FreePorts;
+import io.kadmos.testing.Tool;
+
+/** The documented HAProxy and nginx without TLS. Their upstreams are different ways to one node. */
+@Tag("long")
+final class LoadBalancersIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @AutoClose
+    private static RunningGateway node;
+    private static int nodePort;
+
+    @TempDir
+    private Path directory;
+    @AutoClose
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    enum Kind {
+        HAPROXY, NGINX
+    }
+
+    private record Balancer(String url, Runnable stop) implements AutoCloseable {
+
+        @Override
+        public void close() {
+            stop.run();
+        }
+    }
+
+    @BeforeAll
+    static void startNode() {
+        node = RunningGateway.start("--server.address=127.0.0.1");
+        nodePort = node.port("local.server.port");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriteReachesAnotherNodeUnchangedWhenItsNodeIsDown(Kind kind) throws Exception {
+        String value = "larger than a proxy's buffer ".repeat(2_000);
+        try (Balancer balancer = start(kind, FreePorts.draw(), nodePort, nodePort)) {
+            for (int i = 0; i < 3; i++) {
+                String path = "/kv/" + kind + "//100%25/" + i;
+                assertThat(put(balancer.url() + path, value)).isEqualTo(201);
+                assertThat(node.get(path).body()).isEqualTo(value);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriteIsNotRepeatedWhenItsResponseIsLost(Kind kind) throws Exception {
+        AtomicInteger deliveries = new AtomicInteger();
+        try (FaultyProxy dying = new FaultyProxy(nodePort)) {
+            dying.use(exchange -> {
+                deliveries.incrementAndGet();
+                exchange.deliver();
+            });
+            int port = URI.create(dying.url()).getPort();
+            try (Balancer balancer = start(kind, port, port, port)) {
+                assertThat(put(balancer.url() + "/kv/once", "value")).isEqualTo(502);
+                assertThat(deliveries).hasValue(1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWaiterThatHasLeftDoesNotGetTheLock(Kind kind) throws Exception {
+        String path = "/kv/locks/" + kind;
+        assertThat(node.send("LOCK", path, "holder").statusCode()).isEqualTo(200);
+        int others = node.followers("wait");
+        try (Balancer balancer = start(kind, nodePort)) {
+            URI url = URI.create(balancer.url() + path);
+            try (Socket waiter = new Socket(url.getHost(), url.getPort())) {
+                waiter.getOutputStream().write(("LOCK " + url.getPath() + "?ttl=1h&wait=5m HTTP/1.1\r\n"
+                        + "Host: localhost\r\nContent-Length: 6\r\n\r\nwaiter").getBytes(UTF_8));
+                await("the waiter arrives").atMost(TIMEOUT).until(() -> node.followers("wait") > others);
+            }
+            await("the waiter leaves").atMost(TIMEOUT).until(() -> node.followers("wait") <= others);
+            assertThat(node.send("UNLOCK", path, "holder").statusCode()).isBetween(200, 204);
+            assertThat(node.send("LOCK", path + "?ttl=1h&wait=10s", "next").statusCode()).isEqualTo(200);
+        }
+    }
+
+    private Balancer start(Kind kind, int... ports) throws IOException {
+        List<String> addresses = IntStream.of(ports).mapToObj(port -> "127.0.0.1:" + port).toList();
+        if (kind == Kind.NGINX) {
+            Nginx nginx = new Nginx(Tool.named("nginx"), directory, ProxyConfiguration.nginx(addresses));
+            return new Balancer(nginx.documentedUrl(), nginx::close);
+        }
+        // On a busy machine, a late readiness check would take all upstreams out at once.
+        String configuration = ProxyConfiguration
+                .haproxy(addresses, Collections.nCopies(ports.length, node.port("local.management.port")))
+                .replaceFirst("timeout check .*", "timeout check 1m");
+        Haproxy haproxy = new Haproxy(directory, configuration);
+        return new Balancer("http://127.0.0.1:" + haproxy.port(), haproxy::close);
+    }
+
+    private int put(String url, String value) throws IOException, InterruptedException {
+        return http.send(HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT).PUT(BodyPublishers.ofString(value))
+                .build(), BodyHandlers.discarding()).statusCode();
+    }
+}

@@ -1,0 +1,65 @@
+package io.kadmos.suite.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+
+import io.kadmos.testing.ManualPage;
+
+/** The configurations of docs/reference/proxies.md, with the addresses of up to three nodes. */
+final class ProxyConfiguration {
+
+    private ProxyConfiguration() {}
+
+    static String nginx(List<String> addresses) throws IOException {
+        return withNodes(blocks("nginx").getFirst(), addresses);
+    }
+
+    static String nginxWithTls(List<String> addresses, Path certificate, Path ca) throws IOException {
+        return nginx(addresses).replace("proxy_pass http:", "proxy_pass https:").replace("listen 8000;",
+                tlsLines("nginx", certificate, ca));
+    }
+
+    static String haproxy(List<String> addresses, List<Integer> managementPorts) throws IOException {
+        String configuration = withNodes(blocks("haproxy").getFirst(), addresses);
+        for (int port : managementPorts) {
+            configuration = configuration.replaceFirst("port 9080", "addr 127.0.0.1 port " + port);
+        }
+        return configuration;
+    }
+
+    static String haproxyWithTls(List<String> addresses, List<Integer> managementPorts, Path certificate, Path ca)
+            throws IOException {
+        String configuration = haproxy(addresses, managementPorts);
+        for (String line : tlsLines("haproxy", certificate, ca).lines().map(String::strip).toList()) {
+            String keyword = line.substring(0, line.indexOf(' '));
+            configuration = configuration.replaceFirst(keyword + " .*", Matcher.quoteReplacement(line));
+        }
+        return configuration;
+    }
+
+    private static String tlsLines(String proxy, Path certificate, Path ca) throws IOException {
+        return blocks(proxy).getLast().replace("/etc/" + proxy + "/proxy.pem", certificate.toString())
+                .replace("/etc/" + proxy + "/ca.crt", ca.toString());
+    }
+
+    private static String withNodes(String block, List<String> addresses) {
+        String configuration = block;
+        for (int node = 0; node < addresses.size(); node++) {
+            String documented = "host-" + node + ":8080";
+            assertThat(configuration).contains(documented);
+            configuration = configuration.replace(documented, addresses.get(node));
+        }
+        return configuration.replaceAll(".*host-\\d:8080.*\n", "");
+    }
+
+    private static List<String> blocks(String proxy) throws IOException {
+        List<String> blocks = ManualPage.blocks(Files.readString(Path.of("docs/reference/proxies.md")), proxy);
+        assertThat(blocks).as("the configuration of %s, and its lines for TLS", proxy).hasSize(2);
+        return blocks;
+    }
+}
