@@ -30,9 +30,14 @@ public record JavaCommand(List<String> words) {
         return withoutCache().with(AotCache.NODE.options());
     }
 
-    /** A client command of the packaged jar. It does not start if the JVM rejects the AOT cache. */
+    /** A JVM for a client whose class path begins with the packaged jar. It needs the AOT cache, like a node. */
+    public static JavaCommand forClient() {
+        return withoutCache().with(AotCache.CLIENT.options()).with("-Xmx64m");
+    }
+
+    /** A client command of the packaged jar. */
     public static JavaCommand kadmos(String... arguments) {
-        return withoutCache().with(AotCache.CLIENT.options()).with("-Xmx64m").packagedJar().with(arguments);
+        return forClient().packagedJar().with(arguments);
     }
 
     /** The variables for the archive's launcher. Its training is short, because the image's test trains fully. */

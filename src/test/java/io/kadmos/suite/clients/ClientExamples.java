@@ -24,7 +24,7 @@ final class ClientExamples {
     private static final List<String> RELEASED = List.of("Counter", "Report", "Config");
     private static final String RELEASE = "363dae3426b162bc529f088cbf1cfaa4edb49f65";
     private static final int MAX_LINES = 15;
-    private static final Map<String, Integer> FEWER_LINES = Map.of("Register", 10, "Discover", 5);
+    private static final Map<String, Integer> FEWER_LINES = Map.of("Discover", 5);
 
     /** What the JDK's HTTP client does differently on Java 17. */
     private static final String UPLOADS = """

@@ -32,7 +32,7 @@ final class InstalledClients {
               </properties>
               <dependencies>DEPENDENCY</dependencies>
             </project>""";
-    private static final String MAIN_CLASS = """
+    static final String MAIN_CLASS = """
             import io.kadmos.client.*;
             import java.nio.file.*;
             import java.time.Duration;
