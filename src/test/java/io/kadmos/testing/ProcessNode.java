@@ -82,6 +82,10 @@ public final class ProcessNode {
         return "127.0.0.1:" + managementPort;
     }
 
+    public int peerPort() {
+        return peerPort;
+    }
+
     /** Additional environment variables for later starts. */
     public Map<String, String> environment() {
         return environment;
