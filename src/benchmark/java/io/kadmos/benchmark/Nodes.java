@@ -126,9 +126,14 @@ final class Nodes implements AutoCloseable {
 
     /** Stops the last node with SIGSTOP. Its sockets stay open, but it responds to nothing. */
     void suspendLast() throws IOException, InterruptedException {
-        String pid = Long.toString(processes.getLast().pid());
-        if (new ProcessBuilder("sh", "-c", "kill -STOP " + pid).inheritIO().start().waitFor() != 0) {
-            throw new IOException("the process " + pid + " could not be stopped");
+        signal(processes.size() - 1, "STOP");
+    }
+
+    /** Sends a signal, such as STOP or CONT. */
+    void signal(int node, String name) throws IOException, InterruptedException {
+        long pid = processes.get(node).pid();
+        if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).inheritIO().start().waitFor() != 0) {
+            throw new IOException("the process " + pid + " did not get SIG" + name);
         }
     }
 
@@ -189,7 +194,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    private void awaitReady() throws IOException, InterruptedException {
+    void awaitReady() throws IOException, InterruptedException {
         for (int node = 0; node < processes.size(); node++) {
             awaitReady(processes.get(node), store.health(places, node));
         }

@@ -128,8 +128,8 @@ enum Store {
     };
 
     static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    static final String JAR = System.getProperty("packaged.jar");
 
-    private static final String JAR = System.getProperty("packaged.jar");
     private static final int OK = 200;
 
     private final String label;
