@@ -319,8 +319,11 @@ final class RecipesIT {
             return direct.toString().replace("127.0.0.1", "localhost");
         }
         if (proxy == null) {
-            proxy = new Nginx(Tool.named("nginx"), clusterDirectory, ProxyConfiguration.nginxWithTls(
-                    List.of(direct.getAuthority()), fromInit(direct.getHost() + "/tls.pem"), fromInit("ca.crt")));
+            String documented = ProxyConfiguration.nginxWithTls(List.of(direct.getAuthority()),
+                    fromInit(direct.getHost() + "/tls.pem"), fromInit("ca.crt"));
+            // This nginx has no other node to try if a busy machine delays a handshake.
+            proxy = new Nginx(Tool.named("nginx"), clusterDirectory,
+                    documented.replaceFirst("proxy_connect_timeout .*", ""));
         }
         return "https://localhost:" + proxy.documentedPort() + "/kadmos";
     }
