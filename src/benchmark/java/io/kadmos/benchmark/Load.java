@@ -148,7 +148,8 @@ final class Load {
     }
 
     private Tally newTally() {
-        return new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(), new LongAdder(),
+        return new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(),
+                new LongAdder(),
                 Stream.generate(Gaps::new).limit(Math.min(ports.size(), options.connections())).toList());
     }
 

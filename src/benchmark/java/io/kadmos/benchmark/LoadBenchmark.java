@@ -191,7 +191,9 @@ public final class LoadBenchmark {
         private double syncs() throws IOException {
             double sum = 0;
             for (int port : nodes.managementPorts()) {
-                sum += options.store().isKadmos() ? Metrics.of(port).sum("kadmos_storage_sync_seconds_count") : Double.NaN;
+                sum += options.store().isKadmos()
+                        ? Metrics.of(port).sum("kadmos_storage_sync_seconds_count")
+                        : Double.NaN;
             }
             return sum;
         }

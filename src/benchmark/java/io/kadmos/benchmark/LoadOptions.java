@@ -94,7 +94,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
     }
 
     LoadOptions withRate(int clients, int perSecond) {
-        return new LoadOptions(store, nodes, java, works, clients, perSecond, keys, valueBytes, warmUpSeconds, seconds, rounds,
+        return new LoadOptions(store, nodes, java, works, clients, perSecond, keys, valueBytes, warmUpSeconds, seconds,
+                rounds,
                 setup, endings);
     }
 

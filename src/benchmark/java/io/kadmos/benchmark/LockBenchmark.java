@@ -79,7 +79,8 @@ public final class LockBenchmark {
         double rate = turns.get() * 1e9 / (System.nanoTime() - startNanos);
         System.out.printf("%s, %s: %d turns, %.1f per second, longest wait %d turns, %.2f requests per turn,"
                 + " handover %.1f ms at the median and %.1f ms at most%n",
-                options.store(), name, turns.get(), rate, longestWait.get(), (requests() - before) / turns.get(), handovers.getValueAtPercentile(50) / 1e3, handovers.getMaxValue() / 1e3);
+                options.store(), name, turns.get(), rate, longestWait.get(), (requests() - before) / turns.get(),
+                handovers.getValueAtPercentile(50) / 1e3, handovers.getMaxValue() / 1e3);
     }
 
     /** The workers of etcd send two requests per turn, and never retry. */

@@ -87,7 +87,8 @@ final class Session implements AutoCloseable {
     private boolean isRight(SplittableRandom random) throws IOException {
         int key = random.nextInt(options.keys());
         if (work.drawsWrite(random)) {
-            Store.Request put = store.put(work == Work.PUT_NEW ? "new-" + random.nextLong() : writtenName(key), value(key, options));
+            Store.Request put = store.put(work == Work.PUT_NEW ? "new-" + random.nextLong() : writtenName(key),
+                    value(key, options));
             Client.Answer reply = (work == Work.PUT_KEYED || work == Work.PUT_NEW) && store.isKadmos()
                     ? kadmos().ask(put.method(), put.path(), Client.idempotencyKey(), put.body())
                     : connection.ask(put);

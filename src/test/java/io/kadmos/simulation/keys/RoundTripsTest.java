@@ -97,7 +97,8 @@ class RoundTripsTest {
     void everyWriteOfAChainTakesOneRoundTripExceptTheFirstThatEvictsAKeyedWrite(String pattern) {
         Scenario scenario = distantNodes(Situation.REPLICA);
         List<Long> roundTrips = pattern.repeat(60 / pattern.length()).chars()
-                .mapToObj(kind -> new Client(scenario, List.of(Key.of("busy")), 1 << 10, kind == 'K').roundTrips(Kind.PUT))
+                .mapToObj(kind -> new Client(scenario, List.of(Key.of("busy")), 1 << 10, kind == 'K')
+                        .roundTrips(Kind.PUT))
                 .toList();
 
         int first = WriteHistory.REMEMBERED + pattern.indexOf('K');
