@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests large messages over links of limited bandwidth (protocol.md W16). A link drops datagrams when its queue is
  * full, so a sender that sends too fast slows down both itself and others.
  */
+@Tag("long")
 class CongestionTest {
 
     private static final double MEGABITS_PER_SECOND = 100;
