@@ -189,6 +189,8 @@ class Call {
     if (status < 300 || accept.includes(status)) return reply;
     this.mayBeApplied ||= isWrite && status >= 500 && status !== 507 && reply.problem().outcome !== 'not-applied';
     if (!TEMPORARY.includes(status)) throw reply.error();
+    const ticket = reply.header('Kadmos-Ticket'); // a waiter for a lock keeps its place in the retry
+    if (ticket) this.request.headers = { ...this.request.headers, 'Kadmos-Ticket': ticket };
     this.retryAfter = Number(reply.header('Retry-After')) || 0;
     this.failures.set(node.url, reply.error().message);
     return undefined;

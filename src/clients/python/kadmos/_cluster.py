@@ -182,6 +182,8 @@ class _Call:
             self.may_be_applied = True
         if response.status not in TEMPORARY:
             raise response.error()
+        if ticket := response.headers["Kadmos-Ticket"]:  # a waiter for a lock keeps its place in the retry
+            self.request.headers = {**self.request.headers, "Kadmos-Ticket": ticket}
         seconds = response.headers.get("Retry-After", "")
         self.retry_after = int(seconds) if seconds.isdecimal() else 0
         self.record(node, str(response.error()))

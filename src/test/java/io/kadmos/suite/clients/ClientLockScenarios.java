@@ -11,6 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.client.Entry;
 import io.kadmos.client.Lock;
@@ -127,11 +129,12 @@ abstract class ClientLockScenarios extends ClientFixture {
         });
     }
 
-    @Test
-    void aWaiterTakesItsTicketToTheNextNode() {
+    @ParameterizedTest
+    @ValueSource(ints = {423, 503})
+    void aWaiterTakesItsTicketToTheNextNode(int status) {
         inEachLanguage(it -> {
             FaultyProxy stopping = it.proxy(0, exchange -> exchange.respond(
-                    exchange.is("wait=") && exchange.header("Kadmos-Ticket").isEmpty() ? 423 : 503, WITH_TICKET, ""));
+                    exchange.is("wait=") && exchange.header("Kadmos-Ticket").isEmpty() ? status : 503, WITH_TICKET, ""));
             List<String> requests = new CopyOnWriteArrayList<>();
             FaultyProxy next = it.proxy(1, exchange -> {
                 requests.add(exchange.is("lease") && exchange.is("wait=") ? exchange.header("Kadmos-Ticket") : "other");

@@ -176,10 +176,10 @@ final class Acquisition {
         if (response.status() == 400 && isQueued) {
             return new WaitRejected();
         }
+        String issued = response.header("Kadmos-Ticket");
+        ticket = issued == null ? ticket : issued;
         if (response.status() == 423) {
             isGranted = false;
-            String issued = response.header("Kadmos-Ticket");
-            ticket = issued == null ? ticket : issued;
             String other = new String(response.body().readNBytes(COMPARED_BYTES), StandardCharsets.ISO_8859_1);
             return new Taken(issued == null ? other : null);
         }
