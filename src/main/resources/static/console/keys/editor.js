@@ -6,7 +6,7 @@ import { formatJson } from '../common/json.js';
 import { advice, plain } from '../common/words.js';
 import { History } from './history.js';
 import { mayStore } from './json-check.js';
-import { absent, read, remove, write } from './stored.js';
+import { absent, holderOf, isLock, read, release, remove, write } from './stored.js';
 import { Transfer } from './transfer.js';
 import { ValueForm } from './value-form.js';
 
@@ -26,7 +26,7 @@ export class Editor {
     element('discard').addEventListener('click', () => this.open(this.key, element('name').value));
     element('close').addEventListener('click', () => this.close());
     element('format').addEventListener('click', () => this.format());
-    element('delete').addEventListener('click', () => this.delete());
+    element('delete').addEventListener('click', () => isLock(this.form.original.type) ? this.release() : this.delete());
     element('download').addEventListener('click', () => this.downloads.download(this.key));
     addEventListener('beforeunload', event => this.form.isChanged && event.preventDefault());
   }
@@ -126,6 +126,17 @@ export class Editor {
           this.show(theirs);
         }
         this.form.say('bad', 'Nothing was deleted, because the key has changed since you opened it.');
+      });
+    }
+  }
+
+  async release() {
+    const { original } = this.form;
+    const consequence = `It is held by ${plain(holderOf(original))}. The next waiter gets the lock at once, while this holder may go on working until it notices the loss.`;
+    if (await confirmed(`Release the lock ${plain(original.key)}?`, consequence, 'Release')) {
+      await this.change(original.key, () => release(original), 'Released.', theirs => {
+        this.show(theirs);
+        this.form.say('bad', 'Nothing was released, because the lock has ended or changed since you opened it.');
       });
     }
   }

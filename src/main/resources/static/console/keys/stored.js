@@ -3,6 +3,7 @@
 import { AS_STORED, pathOf, readAtMost, send, succeeded } from '../common/api.js';
 
 const MAX_LOADED_BYTES = 1024 ** 2;
+const MAX_RELEASE_ATTEMPTS = 10;
 const BOM = '\ufeff';
 /** Control characters that indicate binary data. Tabs and line breaks are allowed. */
 const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
@@ -82,7 +83,7 @@ function decode(buffer, { type }) {
   const text = stored.slice(bom.length).replace(/\r\n?/g, '\n');
   const [, obstacle = null] = [
     [/charset=(?!"?(utf-?8|us-ascii))/i.test(type), 'is not UTF-8 text'],
-    [type.endsWith(';kadmos-lock=1'), 'is a lock'],
+    [isLock(type), 'is a lock'],
     [encode(text, { bom, lineEnd }) !== stored, 'has mixed line ends'],
   ].find(([applies]) => applies) ?? [];
   return { text, bom, lineEnd, obstacle };
@@ -116,4 +117,32 @@ export async function write({ key, text, type, ttl }, original, version) {
 /** Deletes a value. Throws an error with the status 412 if the key has another version by now. */
 export async function remove({ key, version }) {
   await succeeded(await send(pathOf(key), { method: 'DELETE', headers: { 'If-Match': version } }));
+}
+
+export function isLock(contentType) {
+  return contentType.endsWith(';kadmos-lock=1');
+}
+
+/** The body of a lock for display, which names its holder. */
+export function holderOf({ text }) {
+  return text === null ? 'a holder whose name is not text' : text.replace(/^(.{300}).+/su, '$1…');
+}
+
+/**
+ * Deletes a lock, also if it has been renewed since it was read. Throws an error with the status 412 if it has ended.
+ * A release with the lease would not do, because the holder's own release would then succeed, and hide the loss.
+ */
+export async function release(lock) {
+  for (let seen = lock, attempts = 1; ; attempts++) {
+    try {
+      return await remove(seen);
+    } catch (problem) {
+      seen = problem.status === 412 && attempts < MAX_RELEASE_ATTEMPTS && await read(lock.key);
+      // The content type has the lease. A lock without a lease is known by its body.
+      const hasLease = lock.type.includes(';kadmos-lease=');
+      if (seen.type !== lock.type || !hasLease && (lock.text === null || seen.text !== lock.text)) {
+        throw problem;
+      }
+    }
+  }
 }

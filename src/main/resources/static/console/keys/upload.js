@@ -5,6 +5,7 @@ import { confirmed } from '../common/confirm.js';
 import { element } from '../common/dom.js';
 import { advice, plain } from '../common/words.js';
 import { mayStoreFile } from './json-check.js';
+import { isLock } from './stored.js';
 import { Transfer } from './transfer.js';
 
 /** @param prefix gives the prefix to propose for the key */
@@ -44,6 +45,10 @@ async function upload(uploads, key, file) {
   const { ok, headers } = await send(pathOf(key) + AS_STORED, { method: 'HEAD' });
   if (!ok) {
     return uploads.upload(key, file, null);
+  }
+  if (isLock(headers.get('Content-Type') ?? '')) {
+    uploads.show('bad', 'This key is a lock, and a file in its place would block all waiters. Open the key to release it.', false);
+    return false;
   }
   const encoding = headers.get('Kadmos-Content-Encoding') ?? headers.get('Content-Encoding');
   const text = 'The file replaces the present value and its content type. The key keeps its expiry.'

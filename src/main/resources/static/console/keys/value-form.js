@@ -3,6 +3,7 @@
 import { escaped, timeOf } from '../common/api.js';
 import { element, make, redraw } from '../common/dom.js';
 import { moment, plain, size } from '../common/words.js';
+import { holderOf, isLock } from './stored.js';
 
 const MAX_COMPARED_CHARACTERS = 20000;
 const LINE_ENDS = { '\r\n': 'CRLF line ends', '\r': 'CR line ends' };
@@ -80,6 +81,7 @@ export class ValueForm {
     element('save').disabled = version !== null && !this.isChanged;
     element('discard').disabled = !this.isChanged;
     element('download').hidden = version === null;
+    element('delete').textContent = isLock(this.original.type) ? 'Release' : 'Delete';
     element('delete').hidden = version === null || !this.identity.may('delete', key);
   }
 
@@ -108,7 +110,10 @@ export class ValueForm {
   }
 }
 
-function explainObstacle({ obstacle, encoding, text }) {
+function explainObstacle({ obstacle, encoding, text, type }) {
+  if (isLock(type)) {
+    return `This value is a lock, so it cannot be edited here. It is held by ${plain(holderOf({ text }))}.`;
+  }
   return [`This value ${obstacle}, so it cannot be edited here.`,
     encoding && text !== null && 'It is shown decoded.',
     `You can download ${encoding ? 'its encoded bytes, or upload a decoded' : 'it, or upload a'} file in its place.`,

@@ -194,6 +194,30 @@ final class ConsoleEditingIT extends ConsoleFixture {
         assertThat(page.locator("#value")).hasValue("second");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void releasesARenewedLockButNotTheNextLease(boolean isRenewed) {
+        String key = "locks/" + isRenewed;
+        String lease = gateway.send("LOCK", "/kv/" + key + "?lease&ttl=1h", "<b>worker-7").headers()
+                .firstValue("Kadmos-Lease").orElseThrow();
+        visit("keys.html?key=" + key);
+        assertThat(page.locator("#obstacle")).containsText("held by <b>worker-7");
+        assertThat(page.locator("#obstacle")).not().containsText("upload");
+        assertThat(page.locator("#delete")).hasText("Release");
+        page.locator("#delete").click();
+        assertThat(page.locator("#confirm")).containsText("<b>worker-7");
+        if (!isRenewed) {
+            gateway.send("DELETE", "/kv/" + key, "");
+        }
+        gateway.send("LOCK", "/kv/" + key + "?lease&ttl=1h", "<b>worker-7");
+
+        page.locator("#confirm button:text-is('Release')").click();
+
+        assertThat(page.locator("#outcome")).containsText(isRenewed ? "Released." : "Nothing was released");
+        assertThat(gateway.get("/kv/" + key).statusCode()).isEqualTo(isRenewed ? 404 : 200);
+        assertThat(gateway.send("POST", "/kv/" + key + "?unlock=" + lease, "").statusCode()).isEqualTo(412);
+    }
+
     @Test
     void deletesOnlyTheConfirmedValue() {
         gateway.put("/kv/old/a", "first");
