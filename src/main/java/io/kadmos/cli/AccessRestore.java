@@ -44,10 +44,22 @@ final class AccessRestore {
             cluster.send(consent.toApply(Request.utf8(backup.text("policies"))), "prefixes");
             terminal.report("Restored the policies.");
         }
-        boolean hasTokens = Stream.of("tokens", "revoked").anyMatch(name -> !backup.list(name, Object.class).isEmpty());
-        if (isSelected("tokens", restoresTokens, hasTokens, terminal)) {
+        if (isSelected("tokens", restoresTokens, hasTokens(backup), terminal)) {
             restoreTokens(backup, cluster, terminal);
         }
+    }
+
+    /** Prints the warnings of {@link #run} that do not depend on the cluster. */
+    void preview(Json backup, Terminal terminal) {
+        var _ = isSelected("policies", restoresPolicies, backup.has("policies"), terminal);
+        if (isSelected("tokens", restoresTokens, hasTokens(backup), terminal)) {
+            backup.list("tokens", Json.class).forEach(token -> obstacle(token, Set.of(), Set.of()).ifPresent(
+                    reason -> terminal.warn("would skip the token " + token.text("name") + ", because " + reason)));
+        }
+    }
+
+    private static boolean hasTokens(Json backup) {
+        return Stream.of("tokens", "revoked").anyMatch(name -> !backup.list(name, Object.class).isEmpty());
     }
 
     private static boolean isSelected(String what, boolean isRequested, boolean isInBackup, Terminal terminal) {

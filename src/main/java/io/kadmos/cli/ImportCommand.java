@@ -3,9 +3,6 @@ package io.kadmos.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.LongSummaryStatistics;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,13 +11,12 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.cli.ImportPass.Mode;
 import io.kadmos.cli.ImportPass.Totals;
 import io.kadmos.client.internal.ClientFailure;
-import io.kadmos.format.Durations;
 import io.kadmos.format.Json;
 
 /** {@code kadmos import}. Unlike a restore, it writes under the caller's permissions and the policies. */
 @Command(description = "Import keys from etcd, from Consul, or from batch lines that put.", footer = {
         "%nThe whole file is checked before any key is written. After an interruption, repeat the command.",
-        "%nExample:", "  etcdctl get --prefix app/ -w json > keys.json && kadmos import keys.json"})
+        "%nExample:", "  etcdctl get --prefix /app/ -w json > keys.json && kadmos import keys.json --strip-prefix /"})
 final class ImportCommand implements Action {
 
     @Parameters(paramLabel = "FILE",
@@ -33,11 +29,8 @@ final class ImportCommand implements Action {
     @Option(names = "--overwrite", description = "Replace existing values that differ.")
     boolean overwrites;
 
-    @Option(names = "--lease-ttl", paramLabel = "DURATION", description = "The TTL for etcd's keys that have a lease.")
-    @Nullable String leaseTtl;
-
-    @Option(names = "--drop-flags", description = "Store Consul's keys without their flags.")
-    boolean dropsFlags;
+    @Mixin
+    ImportKeys keys = new ImportKeys();
 
     @Option(names = "--dry-run", description = "Only check the file against the cluster.")
     boolean isDryRun;
@@ -47,13 +40,11 @@ final class ImportCommand implements Action {
 
     @Override
     public void run(Terminal terminal) {
-        if (leaseTtl != null && Durations.parse(leaseTtl).filter(Duration::isPositive).isEmpty()) {
-            throw Failure.usage("--lease-ttl must be a duration such as 30s or 5m, not \"" + leaseTtl + "\"");
-        }
+        keys.checkOptions();
         if (!Files.isRegularFile(path)) {
             throw new Failure(path + " must be an existing regular file, because it is read several times");
         }
-        ImportFile file = new ImportFile(path, leaseTtl, dropsFlags, overwrites);
+        ImportFile file = new ImportFile(path, overwrites);
         ImportRequests requests = new ImportRequests(options.connect(terminal));
         verify(file, terminal);
         if (!skips && !isDryRun) {
@@ -72,14 +63,10 @@ final class ImportCommand implements Action {
     }
 
     private void verify(ImportFile file, Terminal terminal) {
-        LongSummaryStatistics sizes = new LongSummaryStatistics();
         try {
-            file.read(entry -> sizes.accept(entry.value().length), share -> terminal.progress(share, "reading"));
+            keys.verify(file, share -> terminal.progress(share, "reading")).forEach(terminal::warn);
         } catch (IOException e) {
             throw Failure.cannot("import " + path + ", and nothing was written", e);
-        }
-        if (sizes.getSum() == 0) {
-            terminal.warn("the file has no value to import; check its prefix, and that it is not from --keys-only");
         }
     }
 
@@ -87,7 +74,8 @@ final class ImportCommand implements Action {
         String state = mode == Mode.CHECKING ? "nothing was written" : "the import is incomplete, and can be repeated";
         Totals totals;
         try {
-            totals = new ImportPass(requests, terminal, mode, overwrites).run(file);
+            ImportForecast forecast = isDryRun ? new ImportForecast(requests.nodes(), terminal) : null;
+            totals = new ImportPass(requests, terminal, mode, overwrites, forecast).run(file, keys);
         } catch (IOException e) {
             throw Failure.cannot("read " + path + "; " + state, e);
         } catch (ClientFailure failure) {

@@ -29,8 +29,8 @@ record ImportEntry(String key, byte[] value, Json attributes, @Nullable String r
     private static final double ROUNDING = 4096;
 
     /** An element of {@code kvs}. etcdctl omits an empty value, and does not export the TTL of a lease. */
-    static ImportEntry ofEtcd(Json pair, @Nullable String leaseTtl) {
-        byte[] name = base64(pair, "key");
+    static ImportEntry ofEtcd(Json pair, boolean isKeyDecoded, @Nullable String leaseTtl) {
+        byte[] name = isKeyDecoded ? Request.utf8(text(pair, "key")) : base64(pair, "key");
         String key = new String(name, StandardCharsets.UTF_8);
         boolean isLeased = isSet(pair, "lease");
         if (!Arrays.equals(name, key.getBytes(StandardCharsets.UTF_8))) {
@@ -42,14 +42,24 @@ record ImportEntry(String key, byte[] value, Json attributes, @Nullable String r
                         new Json().put("ttl", isLeased ? leaseTtl : null));
     }
 
-    /** An element of Consul's array. */
+    /** An element of {@code consul kv export}. */
     static ImportEntry ofConsul(Json pair, boolean dropsFlags) {
-        if (CONSUL_LOCK_FLAGS.stream().anyMatch(flag -> Math.abs((double) (pair.number("flags") - flag)) < ROUNDING)) {
-            return refused(text(pair, "key"), "it is a lock or semaphore of Consul, and would become permanent");
+        return of(text(pair, "key"), base64(pair, "value"), new Json()).checkingFlags(pair, "flags", dropsFlags);
+    }
+
+    /** An element of Consul's {@code ?recurse}, in which an empty value is null. */
+    static ImportEntry ofConsulApi(Json pair, boolean dropsFlags) {
+        byte[] value = pair.names("Value") && !pair.has("Value") ? new byte[0] : base64(pair, "Value");
+        return pair.text("Session").isEmpty()
+                ? of(text(pair, "Key"), value, new Json()).checkingFlags(pair, "Flags", dropsFlags)
+                : refused(text(pair, "Key"), "it belongs to a session of Consul, and would become permanent");
+    }
+
+    private ImportEntry checkingFlags(Json pair, String field, boolean dropsFlags) {
+        if (CONSUL_LOCK_FLAGS.stream().anyMatch(flag -> Math.abs((double) (pair.number(field) - flag)) < ROUNDING)) {
+            return refused(key, "it is a lock or semaphore of Consul, and would become permanent");
         }
-        return isSet(pair, "flags") && !dropsFlags
-                ? refused(text(pair, "key"), "it has flags; --drop-flags stores only its value")
-                : of(text(pair, "key"), base64(pair, "value"), new Json());
+        return isSet(pair, field) && !dropsFlags ? refused(key, "it has flags; --drop-flags stores only its value") : this;
     }
 
     /** A batch line. The import sets its own conditions, and needs no idempotency key. */
@@ -72,9 +82,21 @@ record ImportEntry(String key, byte[] value, Json attributes, @Nullable String r
     }
 
     private static ImportEntry of(String key, byte[] value, Json attributes) {
+        return new ImportEntry(key, value, attributes, null);
+    }
+
+    /** Checks the resulting key. A key without the prefix is refused, because it could collide with another one. */
+    ImportEntry withoutPrefix(String prefix) {
+        if (refusal != null) {
+            return this;
+        }
+        if (!key.startsWith(prefix)) {
+            return refused(key, "it does not begin with --strip-prefix; --prefix selects the keys that do");
+        }
         try {
-            var _ = KEYS.of(key);
-            return new ImportEntry(key, value, attributes, null);
+            String rest = key.substring(prefix.length());
+            var _ = KEYS.of(rest);
+            return of(rest, value, attributes);
         } catch (Problem problem) {
             return refused(key, String.valueOf(problem.getMessage()));
         }

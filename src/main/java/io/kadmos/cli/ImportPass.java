@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One pass of an import over its file, which either checks or writes the keys. It holds one batch in memory. */
 final class ImportPass {
@@ -17,6 +18,7 @@ final class ImportPass {
     private final Terminal terminal;
     private final Mode mode;
     private final boolean overwrites;
+    private final @Nullable ImportForecast forecast;
     private final List<ImportEntry> batch = new ArrayList<>();
     private final Set<String> batchKeys = new HashSet<>();
     private long batchBytes;
@@ -32,7 +34,8 @@ final class ImportPass {
     /** The numbers of keys. After a check, they are what an import would do. */
     record Totals(long imported, long unchanged, long skipped, long withOtherExpiry) {}
 
-    ImportPass(ImportRequests requests, Terminal terminal, Mode mode, boolean overwrites) {
+    ImportPass(ImportRequests requests, Terminal terminal, Mode mode, boolean overwrites, @Nullable ImportForecast forecast) {
+        this.forecast = forecast;
         this.requests = requests;
         this.terminal = terminal;
         this.mode = mode;
@@ -40,8 +43,8 @@ final class ImportPass {
     }
 
     /** Names each key that cannot be stored, and continues with the others. */
-    Totals run(ImportFile file) throws IOException {
-        file.read(this::add, share -> terminal.progress(share, mode.name().toLowerCase(Locale.ROOT)));
+    Totals run(ImportFile file, ImportKeys keys) throws IOException {
+        keys.read(file, this::add, share -> terminal.progress(share, mode.name().toLowerCase(Locale.ROOT)));
         flush();
         return new Totals(imported, unchanged, skipped, withOtherExpiry);
     }
@@ -70,7 +73,7 @@ final class ImportPass {
             if (result.status() != 412) {
                 count(batch.get(i), result);
             } else if (mode == Mode.CHECKING && !result.keyExists()) {
-                imported++;
+                countChecked(batch.get(i), false);
             } else {
                 existing.add(batch.get(i));
             }
@@ -93,9 +96,16 @@ final class ImportPass {
         } else if (!overwrites) {
             skip(entry, "it exists with a different value; --overwrite replaces that value");
         } else if (mode == Mode.CHECKING) {
-            imported++;
+            countChecked(entry, true);
         } else {
             count(entry, requests.replace(entry, stored.version()));
+        }
+    }
+
+    private void countChecked(ImportEntry entry, boolean replaces) {
+        imported++;
+        if (forecast != null) {
+            compareExpiry(entry, forecast.simulate(entry, replaces));
         }
     }
 

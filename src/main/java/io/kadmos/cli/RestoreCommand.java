@@ -71,6 +71,7 @@ final class RestoreCommand implements Action {
         if (nodes != null) {
             restore(backup, nodes, terminal);
         } else {
+            access.preview(backup.access(), terminal);
             terminal.print(options.isJson
                     ? new Json().put("keys", selectedKeys).put("consistent", backup.consistency().orElse(null))
                             .toString()

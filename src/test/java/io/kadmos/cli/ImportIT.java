@@ -152,12 +152,74 @@ final class ImportIT {
                 .contains("app/.lock", "would become permanent", "nothing was written");
     }
 
+    private static String etcdKey(String key) {
+        return new Json().put("key", Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)))
+                .put("mod_revision", 7).put("value", "aGk=").toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            array    | [ETCD]
+            stream   | ETCD
+            filtered | {"header":{},"kvs":[ETCD],"count":9}
+            text     | [{"key":"app/text","version":1,"value":"aGk="},{"key":"app/t","version":1,"value":""}]
+            pair     | [{"key":"app/pair","value":"aGk="}]
+            recurse  | [{"LockIndex":0,"Key":"app/recurse","Flags":0,"Value":"aGk="},{"Key":"app/r/","Value":null}]
+            """)
+    void recognizesAFormatByItsFields(String name, String file) throws IOException {
+        run(file.replace("ETCD", etcdKey("app/" + name))).succeeded();
+
+        assertThat(get("app/" + name).body()).isEqualTo("hi");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"kvs":[{"key":"YXBwL2s=","value":"aGk=","lease":7}]} | --lease-ttl
+            [{"key":"YXBwL2s=","value":"aGk=","lease":7}]         | --lease-ttl
+            [{"Key":"app/k","Value":"aGk=","Session":"adf4238a"}] | session
+            [{"key":"L2FwcC9r","value":"aGk="}]                   | look like Base64
+            [{"key":"k","value":"aGk=","namespace":"team"}]       | namespaces
+            {"key":"YXBwL2s=","value":"aGk="}                     | etcdctl get -w json
+            ["app/k"]                                             | consul kv export
+            """)
+    void saysWhatIsWrongWithAnExport(String file, String advice) throws IOException {
+        assertThat(run(file).err()).contains(advice, "nothing was written").doesNotContain("no value");
+    }
+
+    @Test
+    void selectsKeysAndRemovesTheirPrefix() throws IOException {
+        String file = etcdKey("/app/moved/a") + etcdKey("app/moved/a") + etcdKey("/app/stays");
+        assertThat(run(file, "--dry-run").err()).contains("no policy can apply", "--strip-prefix /");
+        assertThat(run(file, "--strip-prefix=/", "--overwrite").err()).contains("does not begin", "nothing was written");
+        assertThat(run(file, "--prefix=app/stays").err()).contains("no key of the file");
+        assertThat(run(file, "--prefix=").exitCode()).isEqualTo(Failure.USAGE);
+
+        assertThat(run(file, "--prefix=/app/moved/", "--strip-prefix=/").err()).isEmpty();
+
+        assertThat(get("app/moved/a").body()).isEqualTo("hi");
+        assertThat(get("app/stays").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void aDryRunWarnsOfWhatOnlyAWriteWouldShow() throws IOException {
+        node.put("/kv/app/once/dry", "old", TokenFile.ADMIN);
+        String file = line("app/timed/dry", "a") + line("app/once/dry", "new") + line("app/dry", "a").repeat(2)
+                + IntStream.range(0, 6)
+                        .mapToObj(i -> line("app/quota/" + i, "x".repeat(200_000))).collect(Collectors.joining());
+        Path admin = Files.writeString(directory.resolve("token"), "the-token-of-admin");
+
+        assertThat(run(file, "--dry-run", "--overwrite", "--token-file=" + admin).err()).contains("1 keys expire",
+                "app/once/ is write-once", "keys twice", "quota of app/quota/");
+        assertThat(run(file, "--dry-run", "--overwrite").err()).contains("cannot tell", "monitor");
+    }
+
     @Test
     void emptiesNoValueFromARangeThatHasOnlyKeys() throws IOException {
         node.put("/kv/app/k", "kept", TokenFile.ADMIN);
         String keysOnly = "{\"kvs\":[{\"key\":\"YXBwL2s=\"}],\"count\":1}";
         String complete = "{\"kvs\":[{\"key\":\"YXBwL2w=\",\"value\":\"aGk=\"}],\"count\":1}";
-        for (String file : List.of(keysOnly, complete + keysOnly)) {
+        String selected = "{\"key\":\"YXBwL2s=\",\"version\":1}";
+        for (String file : List.of(keysOnly, complete + keysOnly, selected, "[" + selected + "]")) {
             assertThat(run(file, "--overwrite", "--skip").err()).contains("--keys-only", "nothing was written");
         }
         assertThat(get("app/k").body()).isEqualTo("kept");

@@ -39,7 +39,7 @@ public record Invocation(int exitCode, byte[] bytes, String err) {
     }
 
     /** The output of a command that must have succeeded. */
-    String succeeded() {
+    public String succeeded() {
         if (exitCode != 0) {
             throw new AssertionError("exit code " + exitCode + ": " + err);
         }

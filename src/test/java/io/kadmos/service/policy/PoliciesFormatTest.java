@@ -26,6 +26,7 @@ final class PoliciesFormatTest {
     @CsvSource(delimiter = '|', textBlock = """
             {prefix: a} | final slash
             {prefix: /kv/a/} | without a leading /kv/
+            {prefix: /app/} | no policy can apply to a key such as /app/a, even with the prefix app/
             {prefix: a/../} | segment
             {prefix: z/b/} | overlaps z/ in line 2
             {quota: 1GB} | prefix is missing

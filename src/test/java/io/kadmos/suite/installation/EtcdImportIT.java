@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,13 @@ final class EtcdImportIT {
             assertThat(node.get("/kv//app/a%20b").body() + node.get("/kv//app/empty").body()).isEqualTo("one");
             assertThat(node.get("/kv//app/leased").headers().firstValue("Kadmos-Expires-At")).isPresent();
             assertThat(node.get("/kv//app/empty").headers().firstValue("Kadmos-Expires-At")).isEmpty();
+
+            String export = Files.move(file, directory.resolve("export.json")).toString();
+            for (String filter : List.of("[.kvs[] | select(.lease | not)]", ".kvs |= map(select(.lease | not))")) {
+                Files.writeString(file, Tool.named("jq").run(filter, export).succeeded());
+                Invocation.of(kadmos, "import", file.toString(), "--strip-prefix=/").succeeded();
+                assertThat(Invocation.of(kadmos, "list", "app/").succeeded().lines()).containsExactly("app/a b", "app/empty");
+            }
         } finally {
             etcd.destroyForcibly().waitFor();
         }
