@@ -110,6 +110,7 @@ for host in host-{0,1}; do ssh "root@$host" "$remove_entry"; done
 { change_tokens PUT paused cut && kadmos token add operator --allow read,write,delete,admin > second.token; } &
 adding=$!
 step adding-a-token-1
+step adding-a-token-2
 refute turning-on-policies-1 replace-files
 refute removing-an-entry-1 'different tokens files.*host-0, host-1 / host-2'
 refute removing-an-entry-2 200

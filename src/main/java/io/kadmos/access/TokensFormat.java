@@ -28,6 +28,8 @@ final class TokensFormat {
     private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
     private static final Pattern ESCAPE = Pattern.compile("\\\\.");
     private static final List<String> TOKEN_FIELDS = List.of("name", "sha256", "rules", "expires");
+    /** The API adds these to an entry. It ignores them in a request, so that a client can send an entry back. */
+    private static final List<String> REPORTED_FIELDS = List.of("source", "createdBy", "createdAt", "warnings");
 
     private final YamlEntries yaml = new YamlEntries();
 
@@ -54,7 +56,7 @@ final class TokensFormat {
             throw new IllegalArgumentException(YamlEntries.NAME_RULE);
         }
         TokensFormat format = new TokensFormat();
-        format.yaml.requireOnly(root, "a token", TOKEN_FIELDS);
+        format.yaml.requireOnly(root, "a token", Stream.concat(TOKEN_FIELDS.stream(), REPORTED_FIELDS.stream()).toList());
         if (YamlEntries.find(root, "name").isPresent() && !format.yaml.name(root).equals(name)) {
             throw format.yaml.invalid(format.yaml.member(root, "name"), "name must be the name in the path");
         }

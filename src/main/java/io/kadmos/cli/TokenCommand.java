@@ -39,7 +39,7 @@ final class TokenCommand implements Action {
 
     @Command(name = "add", description = "Store a new token in the cluster, and print it.", footer = {
             "%nThe token is shown only once. It works on every node when the command has succeeded.", "%nExamples:",
-            "  kadmos token add shop --prefix carts/ --allow read,write",
+            "  kadmos token add shop --rule carts/=read,write --rule products/=read",
             "  kadmos token add nightly --allow backup --expires 90d"})
     static final class Add implements Action {
 
@@ -63,6 +63,7 @@ final class TokenCommand implements Action {
             Json generated = rules.generate(name);
             Json entry = generated.object("entry").put("expires", expires == null ? null : expiry(expires).toString());
             String result = options.isJson ? generated.toString() : generated.text("token");
+            rules.explain(terminal);
             try {
                 new AccessRequests(options.connect(terminal)).putToken(entry).list("warnings", String.class)
                         .forEach(each -> terminal.warn(each.replaceFirst("^line 1: ", "")));
@@ -174,17 +175,19 @@ final class TokenCommand implements Action {
         public void run(Terminal terminal) {
             Json generated = rules.generate(name);
             if (isJson) {
+                rules.explain(terminal);
                 terminal.print(generated.toString());
                 return;
             }
             terminal.report("Token, to be given to the client: " + generated.text("token"));
+            rules.explain(terminal);
             terminal.report("Entry, to be added below \"tokens:\" in the tokens file of every node:");
             terminal.print("  - name: " + quoted(name));
             terminal.print("    sha256: \"" + generated.object("entry").text("sha256") + "\"");
             terminal.print("    rules:");
-            for (String prefix : rules.prefixes) {
-                terminal.print("      - prefix: " + quoted(prefix));
-                terminal.print("        allow: [" + String.join(", ", rules.permissions) + "]");
+            for (Json rule : rules.rules()) {
+                terminal.print("      - prefix: " + quoted(rule.text("prefix")));
+                terminal.print("        allow: [" + String.join(", ", rule.list("allow", String.class)) + "]");
             }
         }
 

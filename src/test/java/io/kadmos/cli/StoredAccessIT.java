@@ -76,6 +76,7 @@ final class StoredAccessIT {
         try (RunningGateway node = start("--kadmos.limits.max-value-bytes=1KB")) {
             assertThat(node.send("POST", "/cluster/import", Files.readString(Path.of(backup)), TokenFile.ADMIN)
                     .statusCode()).isEqualTo(200);
+            assertThat(run(node, ADMIN, "restore --dry-run " + backup).err()).contains("without --tokens");
             assertThat(run(node, ADMIN, "restore " + backup).err()).contains("without --tokens", "without --policies");
             assertThat(put(node, "releases/1", tokens.getFirst())).isEqualTo(401);
             assertThat(run(node, ADMIN, "policy get").exitCode()).isEqualTo(Failure.NOT_FOUND);
@@ -84,6 +85,19 @@ final class StoredAccessIT {
                     .contains("Restored 2 tokens and 1 revocations", "does not know the revocations after the backup");
             assertThat(put(node, "releases/1", tokens.getFirst())).isEqualTo(409);
             assertThat(node.get("/kv/readers/a", TokenFile.READER).body()).contains("the token is revoked");
+        }
+    }
+
+    @Test
+    void aListedTokenCanBeSentBackWithOtherRules() {
+        try (RunningGateway node = start()) {
+            String token = run(node, ADMIN, "token add shop --rule a/=write --rule b/=read --expires 1d").succeeded().strip();
+            assertThat(Stream.of("a/1", "b/1").map(key -> put(node, key, token))).containsExactly(201, 403);
+            String listed = run(node, ADMIN, "token list --json").json().list("tokens", Json.class).getLast().toString();
+
+            assertThat(node.put("/cluster/tokens/shop", listed.replace("a/", "c/"), TokenFile.ADMIN).statusCode()).isEqualTo(200);
+
+            assertThat(Stream.of("a/2", "c/2").map(key -> put(node, key, token))).containsExactly(403, 201);
         }
     }
 
