@@ -7,8 +7,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.cli.Cli;
+import io.kadmos.cli.DevCommand;
 import io.kadmos.config.startup.CommandLine;
 import io.kadmos.demo.DemoCommand;
+import io.kadmos.demo.DevNode;
 import io.kadmos.platform.files.PrivateFiles;
 import io.kadmos.platform.process.CompilerPriority;
 import io.kadmos.platform.process.FatalErrorHandler;
@@ -44,6 +46,10 @@ public class Kadmos {
                 prepare();
                 DemoCommand.localCluster(options, Kadmos.class);
             }
+            case CommandLine.Dev(List<String> options) -> {
+                prepareJvm();
+                DevCommand.run(options, port -> DevNode.start(Kadmos.class, port));
+            }
             case CommandLine.Print(String text) -> System.out.print(text);
             case CommandLine.Refuse(String line) -> {
                 System.err.println("Kadmos does not start: " + line);
@@ -53,13 +59,18 @@ public class Kadmos {
     }
 
     private static void prepare() {
-        FatalErrorHandler.install();
+        prepareJvm();
         CompilerPriority.lower();
         shortenDnsCache();
-        // Spring Boot's background thread would initialize libraries that a node does not use.
-        System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         NativeHeap.keepSmall();
         PrivateFiles.byDefault();
+    }
+
+    /** Changes nothing that a child process inherits. */
+    private static void prepareJvm() {
+        FatalErrorHandler.install();
+        // Spring Boot's background thread would initialize libraries that a node does not use.
+        System.setProperty("spring.backgroundpreinitializer.ignore", "true");
     }
 
     /** The address of a host name changes when a node is replaced; Java would cache the old address for 30 s. */

@@ -29,7 +29,7 @@ import io.kadmos.format.BuildVersion;
 public final class Cli {
 
     private static final String COMPLETION = "completion";
-    private static final List<String> OF_LAUNCHER = List.of("serve", "demo", "train");
+    private static final List<String> OF_LAUNCHER = List.of("serve", "demo", "dev", "train");
     private static final int HELP_WIDTH = 100;
     private static final String DASH_HINT = "A key or value that starts with a dash must follow the argument --,"
             + " and options must precede it";

@@ -20,7 +20,7 @@ import io.kadmos.client.internal.Nodes;
  */
 final class LockedCommand {
 
-    private static final int CANNOT_RUN = 127;
+    static final int CANNOT_RUN = 127;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final long MAX_COUNTED_NANOS = 250_000_000;
     /** The launcher's copy of the variables that dash drops, as Base64 of entries that end with NUL. */
@@ -54,7 +54,7 @@ final class LockedCommand {
         tree.add(command.toHandle());
     }
 
-    private static void restoreVariables(Map<String, String> environment, Terminal terminal) {
+    static void restoreVariables(Map<String, String> environment, Terminal terminal) {
         String saved = environment.remove(SAVED_VARIABLES);
         if (saved == null) {
             return;

@@ -72,7 +72,7 @@ final class ProcessTree {
         while (isAlive()) {
             members.forEach(ProcessHandle::destroyForcibly);
             if (deadline.hasPassed()) {
-                throw new Failure("cannot stop the processes " + members + ", so the lock no longer protects them");
+                throw new Failure("cannot stop the processes " + members + ", which continue without supervision");
             }
             Nodes.pause(KILL_INTERVAL);
         }

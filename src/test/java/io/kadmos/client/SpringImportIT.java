@@ -17,11 +17,11 @@ import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
 import io.kadmos.testing.ManualPage;
 
-/** Spring Boot loads settings from a node as docs/clients.md says. */
+/** Spring Boot loads settings from a node as docs/reference/frameworks.md says. */
 @Tag("long")
 final class SpringImportIT {
 
-    private static final String HEADING = "Settings of a Spring application";
+    private static final String HEADING = "Importing Spring settings";
 
     @Test
     void springImportsAKeyAndFailsWithoutIt(@TempDir Path directory) throws IOException, InterruptedException {

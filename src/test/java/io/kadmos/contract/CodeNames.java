@@ -55,7 +55,7 @@ final class CodeNames {
         Stream.of(RequestType.values()).forEach(type -> names.add("metric-label type=" + type.typeName()));
         Stream.of(KeyChange.Kind.values()).forEach(kind -> names.add("key-event " + lowerCase(kind)));
         CommandLine.FLAGS.stream().filter(flag -> switch (CommandLine.read(List.of(flag))) {
-            case CommandLine.Print _, CommandLine.Local _, CommandLine.Demo _ -> true;
+            case CommandLine.Print _, CommandLine.Local _, CommandLine.Demo _, CommandLine.Dev _ -> true;
             case CommandLine.OneNode _, CommandLine.Refuse _, CommandLine.Client _ -> false;
         }).forEach(flag -> names.add("flag " + flag));
         CommandLine.SWITCHES.forEach(flag -> names.add("flag " + flag));

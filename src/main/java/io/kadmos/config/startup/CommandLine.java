@@ -22,6 +22,9 @@ public sealed interface CommandLine {
     /** Start the demo from the source tree with these arguments, and ignore those that it does not know. */
     record Local(List<String> arguments) implements CommandLine {}
 
+    /** Start a node for an application's tests, with these arguments. */
+    record Dev(List<String> arguments) implements CommandLine {}
+
     /** Run the command line client, which also reports an unknown or misplaced command. */
     record Client() implements CommandLine {}
 
@@ -73,6 +76,9 @@ public sealed interface CommandLine {
     static CommandLine read(List<String> arguments) {
         if (!arguments.isEmpty() && arguments.getFirst().equals("demo")) {
             return new Demo(arguments.subList(1, arguments.size()));
+        }
+        if (!arguments.isEmpty() && arguments.getFirst().equals("dev")) {
+            return new Dev(arguments.subList(1, arguments.size()));
         }
         if (arguments.contains("--help") || arguments.contains("-h")) {
             return new Print(HelpText.settings());

@@ -15,6 +15,7 @@ final class HelpText {
 
             java -jar kadmos.jar [serve] [--name=value ...]   start one node
             java -jar kadmos.jar demo [--help]                start 5 to 64 nodes in one process, for local trials
+            java -jar kadmos.jar dev [-- COMMAND]             start an empty node for an application's tests
             java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete, txn,
                                                               list, watch, lock, history, revert, usage, backup,
                                                               restore, can-stop, drain, remove-node, recover, init,
@@ -22,7 +23,7 @@ final class HelpText {
             java -jar kadmos.jar --help                       print this help
             java -jar kadmos.jar --version                    print the version
 
-            With the archive, the first two commands are "kadmos serve" and "kadmos demo".
+            With the archive, the first three commands are "kadmos serve", "kadmos demo" and "kadmos dev".
             --local-cluster starts the demo with its data in target/local-cluster.
 
             Settings can also be environment variables (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)

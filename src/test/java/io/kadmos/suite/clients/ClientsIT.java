@@ -105,6 +105,11 @@ final class ClientsIT extends ClientScenarios {
     }
 
     @Test
+    void theSpringExamplePassesItsTestUnderKadmosDev() throws Exception {
+        assertThat(clients.testSpringExample()).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    }
+
+    @Test
     void aFailedUploadOnJava17HasAKnownOutcome() throws Exception {
         succeeded(start(ClientLanguage.JAVA, "Uploads", Map.of(), "uploads"));
         assertThat(lines("uploads")).containsExactly("0 false", "412 false", "400 false");

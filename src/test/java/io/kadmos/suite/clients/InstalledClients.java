@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.springframework.boot.SpringBootVersion;
 
+import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ManualPage;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Script;
@@ -110,6 +112,26 @@ final class InstalledClients {
         assertThat(directory.resolve("venv/lib/python3.9/site-packages/kadmos/py.typed")).exists();
         assertThat(directory.resolve("node_modules/kadmos-client/index.d.ts")).exists();
         classPath = directory.resolve("target/classes") + File.pathSeparator + libraries;
+    }
+
+    /** Creates a project with the guide's Spring example, runs its test as the guide says, and returns the report. */
+    String testSpringExample() throws Exception {
+        Path project = directory.resolve("shop");
+        List<String> sources = ManualPage.examples("Spring Boot", "java", 2);
+        Files.writeString(Files.createDirectories(project.resolve("src/main/java/shop")).resolve("Shop.java"), sources.getFirst());
+        Files.writeString(Files.createDirectories(project.resolve("src/test/java/shop")).resolve("ShopTest.java"), sources.getLast());
+        String starter = "<groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter%s</artifactId>"
+                + "<version>" + SpringBootVersion.getVersion() + "</version>";
+        Files.writeString(project.resolve("pom.xml"), Files.readString(directory.resolve("pom.xml")).replace("<dependencies>",
+                "<parent>" + starter.formatted("-parent") + "<relativePath/></parent><dependencies><dependency>"
+                        + starter.formatted("") + "</dependency><dependency>" + starter.formatted("-test") + "</dependency>"));
+        String maven = "\"$CHECKOUT/mvnw\" -B -q \"-Dmaven.repo.local=$PWD/../repository\""
+                + " \"-Dmaven.repo.local.tail=$HOME/.m2/repository\" -DargLine=$MAVEN_OPTS";
+        Script.start(project, Map.of("JAVA_HOME", java17.toString(), "CHECKOUT", Path.of("").toAbsolutePath().toString(),
+                "MAVEN_OPTS", "-XX:TieredStopAtLevel=1"),
+                ManualPage.examples("Testing your application", "sh", 1).getFirst().replace("mvn", maven)
+                        .replace("kadmos", JavaCommand.forNode().packagedJar().quoted())).succeed();
+        return Files.readString(project.resolve("target/surefire-reports/shop.ShopTest.txt"));
     }
 
     /** Prepares a run of a program, whose error output goes to {@link #errors}. */
