@@ -29,7 +29,7 @@ enum ImportSource {
             return CONSUL_API;
         }
         if (object.has("key") && !object.has("flags") && (object.isInteger("version")
-                || Stream.of("create_revision", "mod_revision", "lease").anyMatch(object::has))) {
+                || Stream.of("create_revision", "mod_revision", "lease").anyMatch(object::names))) {
             return ETCD_KEY;
         }
         if (object.has("key") && (isInArray || object.has("flags"))) {

@@ -163,6 +163,7 @@ final class ImportIT {
             stream   | ETCD
             filtered | {"header":{},"kvs":[ETCD],"count":9}
             text     | [{"key":"app/text","version":1,"value":"aGk="},{"key":"app/t","version":1,"value":""}]
+            null     | [{"key":"YXBwL251bGw=","value":"aGk=","lease":null}]
             pair     | [{"key":"app/pair","value":"aGk="}]
             recurse  | [{"LockIndex":0,"Key":"app/recurse","Flags":0,"Value":"aGk="},{"Key":"app/r/","Value":null}]
             """)
