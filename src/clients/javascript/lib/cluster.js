@@ -111,6 +111,7 @@ class Call {
   suspects = new Set();
   tooOld = new Set();
   hasTlsFailed = false;
+  hasReply = false;
   retryAfter = 0;
   hasPermit = false;
 
@@ -144,6 +145,8 @@ class Call {
       [delay, this.retryAfter] = [Math.min(2 * delay, 1), 0];
       await this.acquire();
     }
+    // The time may suffice without a short attempt.
+    if (this.firstTimeout < Infinity && !this.hasReply) this.cluster.slowUntil = new Deadline(SLOW_SECONDS);
     throw this.error(TIMEOUT, 'timed out: ');
   }
 
@@ -171,6 +174,7 @@ class Call {
   async attempt(node) {
     const { isWrite = false, accept = [], proof, missingFeature } = this.request, reply = await this.exchange(node);
     if (!reply) return undefined;
+    this.hasReply = true;
     if (reply.delay > this.firstTimeout) this.cluster.slowUntil = new Deadline(SLOW_SECONDS);
     reply.followsUnknown = this.mayBeApplied;
     const { status } = reply, feature = missingFeature?.(reply);

@@ -108,6 +108,7 @@ class _Call:
         self.suspects: set[Node] = set()  # their idle connections may all lead to the machine that has failed
         self.too_old: set[Node] = set()
         self.has_tls_failed = False
+        self.has_response = False
         self.retry_after = 0
 
     def run(self) -> Response:
@@ -122,6 +123,8 @@ class _Call:
                 self.request.cancellation.sleep(min(seconds, self.deadline.remaining()))
                 pause, self.retry_after = min(2 * pause, 1), 0
                 self.acquire(permit)
+        if self.first_timeout < math.inf and not self.has_response:  # the time may suffice without a short attempt
+            self.cluster.slow_until = Deadline.after(SLOW_SECONDS)
         raise self.timed_out()
 
     def await_turn(self, permit: ExitStack) -> None:
@@ -164,6 +167,7 @@ class _Call:
             self.has_tls_failed |= advice is not None
             self.record(node, f"{error}; {advice}" if advice else str(error) or repr(error))
             return None
+        self.has_response = True
         if response.status not in TEMPORARY:
             self.permits.responded_at = Deadline.after(0)
         if feature := self.request.missing_feature(response):

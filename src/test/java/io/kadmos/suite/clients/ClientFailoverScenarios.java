@@ -33,6 +33,7 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
         return List.of(started("aSmallCallLeavesASilentNodeEarly", this::aSmallCallLeavesASilentNodeEarly),
                 started("aLockWithAShortWaitTriesAnotherNode", this::aLockWithAShortWaitTriesAnotherNode),
                 started("aSlowClusterGetsOneExtraRequest", this::aSlowClusterGetsOneExtraRequest),
+                started("aSlowClusterServesAShortRetryTime", this::aSlowClusterServesAShortRetryTime),
                 started("theRetryOfAShortAttemptPassesQueuedCalls", this::theRetryOfAShortAttemptPassesQueuedCalls),
                 started("otherCallsAndAReleaseWaitForASlowNode", this::otherCallsAndAReleaseWaitForASlowNode),
                 started("aMirrorLeavesASilentNodeBehindOneUrl", this::aMirrorLeavesASilentNodeBehindOneUrl),
@@ -87,6 +88,17 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
             assertThat(client.run(command)).isEqualTo("1");
         }
         assertThat(requests).hasValueLessThanOrEqualTo(5);
+    }
+
+    /** The retry time suffices for one response, but not after a short attempt. */
+    private void aSlowClusterServesAShortRetryTime(Run it) throws Exception {
+        String url = it.proxy(0, respondingAfter(4, new AtomicInteger())).url();
+        ClientDriver client = it.connect(Map.of("KADMOS_URL", url, "RETRY_FOR", "6"));
+        String result = "";
+        for (int tries = 0; tries < 6 && !result.equals("1"); tries++) {
+            result = client.run("put", "k", "v");
+        }
+        assertThat(result).isEqualTo("1");
     }
 
     private void theRetryOfAShortAttemptPassesQueuedCalls(Run it) throws Exception {
