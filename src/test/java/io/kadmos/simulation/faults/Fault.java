@@ -42,7 +42,7 @@ public enum Fault {
     ROLLBACKS,
     /** Copies of the disks of running nodes are started while the originals run. */
     DISK_COPIES,
-    /** Some processes start as the next release, which uses a newer wire protocol version. */
+    /** Some processes start as the next release, which has more features. */
     TWO_VERSIONS,
     /** Disks hang for a while: operations neither complete nor fail. */
     HUNG_DISKS,
