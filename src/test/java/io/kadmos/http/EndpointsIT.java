@@ -30,9 +30,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.access.AuditLog;
 import io.kadmos.http.common.Endpoint;
-import io.kadmos.http.common.Endpoint.Treatment;
 import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Routes;
+import io.kadmos.http.common.Treatment;
 
 /** Crosses every route and method with every parameter, and compares what a node does with {@link Endpoint}. */
 @Tag("long")

@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 
 import io.kadmos.http.OpenApiDocument.Operation;
 import io.kadmos.http.common.Endpoint;
-import io.kadmos.http.common.Endpoint.Treatment;
 import io.kadmos.http.common.Parameter;
+import io.kadmos.http.common.Treatment;
 
 /** Compares the OpenAPI document with the table of parameters, the fields of problems and the last release. */
 final class OpenApiTest {

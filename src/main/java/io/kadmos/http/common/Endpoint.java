@@ -150,16 +150,6 @@ public enum Endpoint {
     private final List<String> routes;
     private final ParameterRules rules;
 
-    /** What an endpoint does with a parameter. */
-    public enum Treatment {
-        /** The handler reads the parameter. */
-        HONOURED,
-        /** The request gets 400 if the parameter asks for something, which {@code lockKey} alone does not. */
-        REFUSED,
-        /** The parameter has no effect. */
-        IGNORED
-    }
-
     Endpoint(String methods, String routes, ParameterRules rules) {
         this.methods = List.of(methods.split(" "));
         this.routes = List.of(routes.split(" "));

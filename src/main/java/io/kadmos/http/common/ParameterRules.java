@@ -7,10 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.kadmos.http.common.Endpoint.Treatment;
-
 /**
- * One row of {@link Endpoint}. Immutable.
+ * One row of {@code Endpoint}. Immutable.
  *
  * @param isWrite whether the request can change something
  * @param isUnchecked whether the query is not even decoded

@@ -4,7 +4,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
 
 import io.kadmos.dht.node.Consistency;
-import io.kadmos.http.common.Endpoint.Treatment;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.value.Lease;
