@@ -8,7 +8,7 @@ public final class PrefixMistakes {
 
     private static final List<Mistake> ALL = List.of(
             new Mistake("^/", "prefix begins with a slash, so it matches only keys that do, such as those imported from"
- + " etcd; the key of /kv/carts/1 is carts/1, and that of /kv//carts/1 is /carts/1"),
+                    + " etcd; the key of /kv/carts/1 is carts/1, and that of /kv//carts/1 is /carts/1"),
             new Mistake("^\\w+://|^(?:localhost|[^/]*[.:][^/]*)/(?:kv|dav)/",
                     "prefix looks like a URL, but the key of http://host:8080/kv/carts/1 is carts/1; keep only what"
                             + " follows /kv/ or /dav/"),

@@ -56,7 +56,8 @@ final class TokensFormat {
             throw new IllegalArgumentException(YamlEntries.NAME_RULE);
         }
         TokensFormat format = new TokensFormat();
-        format.yaml.requireOnly(root, "a token", Stream.concat(TOKEN_FIELDS.stream(), REPORTED_FIELDS.stream()).toList());
+        format.yaml.requireOnly(root, "a token",
+                Stream.concat(TOKEN_FIELDS.stream(), REPORTED_FIELDS.stream()).toList());
         if (YamlEntries.find(root, "name").isPresent() && !format.yaml.name(root).equals(name)) {
             throw format.yaml.invalid(format.yaml.member(root, "name"), "name must be the name in the path");
         }

@@ -59,7 +59,9 @@ record ImportEntry(String key, byte[] value, Json attributes, @Nullable String r
         if (CONSUL_LOCK_FLAGS.stream().anyMatch(flag -> Math.abs((double) (pair.number(field) - flag)) < ROUNDING)) {
             return refused(key, "it is a lock or semaphore of Consul, and would become permanent");
         }
-        return isSet(pair, field) && !dropsFlags ? refused(key, "it has flags; --drop-flags stores only its value") : this;
+        return isSet(pair, field) && !dropsFlags
+                ? refused(key, "it has flags; --drop-flags stores only its value")
+                : this;
     }
 
     /** A batch line. The import sets its own conditions, and needs no idempotency key. */

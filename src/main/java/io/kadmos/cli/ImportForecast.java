@@ -9,7 +9,7 @@ import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
-/** Finds out for a dry run of an import what only a real write would show: the effects of policies and of duplicates. */
+/** Finds out for a dry run of an import what only a real write would show: the effects of policies and duplicates. */
 final class ImportForecast {
 
     private static final int MAX_REMEMBERED_KEYS = 100_000;
@@ -33,14 +33,16 @@ final class ImportForecast {
 
     /** Warns of what may stop the write of a key, and returns whether the key would expire. */
     boolean simulate(ImportEntry entry, boolean replaces) {
-        if (keyHashes.size() < MAX_REMEMBERED_KEYS && !keyHashes.add(UUID.nameUUIDFromBytes(Request.utf8(entry.key())))) {
+        if (keyHashes.size() < MAX_REMEMBERED_KEYS
+                && !keyHashes.add(UUID.nameUUIDFromBytes(Request.utf8(entry.key())))) {
             warnOnce("the file has keys twice; without --overwrite, a second value that differs cannot be stored");
         }
         Json policy = policies.stream().filter(each -> entry.key().startsWith(each.text("prefix"))).findFirst()
                 .orElseGet(Json::new);
         List<String> options = policy.list("policy", String.class);
         if (replaces && options.contains("write-once")) {
-            warnOnce(policy.text("prefix") + " is write-once, so --overwrite replaces only keys that the policy excepts");
+            warnOnce(policy.text("prefix")
+                    + " is write-once, so --overwrite replaces only keys that the policy excepts");
         }
         policy.put("bytes", policy.number("bytes") + (replaces ? 0 : entry.value().length));
         if (options.contains("quota") && policy.number("bytes") > policy.number("limit")) {

@@ -61,7 +61,8 @@ final class ImportKeys {
             hasKey = true;
             if (entry.refusal() == null && entry.key().startsWith("/")) {
                 warnings.add("keys begin with a slash, so no policy can apply to them, and their URLs begin with /kv//;"
-                        + " unless your applications need that slash, import with --strip-prefix " + strippedPrefix + "/");
+                        + " unless your applications need that slash, import with --strip-prefix " + strippedPrefix
+                        + "/");
             }
         }, share -> progress.accept((1 + share) / 2));
         if (!hasValue) {
@@ -82,8 +83,9 @@ final class ImportKeys {
         }
         if (source == ImportSource.CONSUL_EXPORT && !object.has("flags") && isBase64
                 && ENCODED_PATH.matcher(key).matches()) {
-            warnings.add("keys look like Base64, but an array with only key and value is Consul's format, so they are not"
-                    + " decoded; for etcd, import the unchanged export with --prefix");
+            warnings.add(
+                    "keys look like Base64, but an array with only key and value is Consul's format, so they are not"
+                            + " decoded; for etcd, import the unchanged export with --prefix");
         }
         if (Stream.of("namespace", "Namespace", "partition", "Partition").map(object::text)
                 .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {

@@ -34,7 +34,8 @@ final class ImportPass {
     /** The numbers of keys. After a check, they are what an import would do. */
     record Totals(long imported, long unchanged, long skipped, long withOtherExpiry) {}
 
-    ImportPass(ImportRequests requests, Terminal terminal, Mode mode, boolean overwrites, @Nullable ImportForecast forecast) {
+    ImportPass(ImportRequests requests, Terminal terminal, Mode mode, boolean overwrites,
+            @Nullable ImportForecast forecast) {
         this.forecast = forecast;
         this.requests = requests;
         this.terminal = terminal;

@@ -45,7 +45,8 @@ final class TokenOptions {
 
     List<Json> rules() {
         if (ownRules.isEmpty()) {
-            return (prefixes.isEmpty() ? List.of("") : prefixes).stream().map(each -> rule("--allow", each, permissions))
+            return (prefixes.isEmpty() ? List.of("") : prefixes).stream()
+                    .map(each -> rule("--allow", each, permissions))
                     .toList();
         }
         if (!prefixes.isEmpty() || !allowOptions().isEmpty()) {
@@ -80,7 +81,8 @@ final class TokenOptions {
         int end = text.lastIndexOf('=');
         List<String> allowed = List.of(text.substring(end + 1).split(",", -1));
         if (end <= 0 && !OF_CLUSTER.containsAll(allowed)) {
-            throw Failure.usage("--rule must have a prefix and its permissions, such as carts/=read,write, not \"" + text + "\"");
+            throw Failure.usage(
+                    "--rule must have a prefix and its permissions, such as carts/=read,write, not \"" + text + "\"");
         }
         return rule("--rule", text.substring(0, Math.max(0, end)), allowed);
     }
@@ -104,7 +106,7 @@ final class TokenOptions {
         }
         if (OF_CLUSTER.contains(permission) && !prefix.isEmpty()) {
             throw Failure.usage(permission + " covers the whole cluster, so it must not be combined with "
- + (option.equals("--rule") ? "a prefix; write --rule " + permission : "--prefix"));
+                    + (option.equals("--rule") ? "a prefix; write --rule " + permission : "--prefix"));
         }
     }
 }

@@ -94,7 +94,8 @@ public final class DevNode {
     }
 
     /** Keeps Spring Boot from creating a directory, and from serving one such as {@code ./public}. */
-    private record DocumentRoot(Path directory) implements WebServerFactoryCustomizer<ConfigurableServletWebServerFactory> {
+    private record DocumentRoot(
+            Path directory) implements WebServerFactoryCustomizer<ConfigurableServletWebServerFactory> {
 
         @Override
         public void customize(ConfigurableServletWebServerFactory factory) {

@@ -191,7 +191,8 @@ final class ImportIT {
     void selectsKeysAndRemovesTheirPrefix() throws IOException {
         String file = etcdKey("/app/moved/a") + etcdKey("app/moved/a") + etcdKey("/app/stays");
         assertThat(run(file, "--dry-run").err()).contains("no policy can apply", "--strip-prefix /");
-        assertThat(run(file, "--strip-prefix=/", "--overwrite").err()).contains("does not begin", "nothing was written");
+        assertThat(run(file, "--strip-prefix=/", "--overwrite").err()).contains("does not begin",
+                "nothing was written");
         assertThat(run(file, "--prefix=app/stays").err()).contains("no key of the file");
         assertThat(run(file, "--prefix=").exitCode()).isEqualTo(Failure.USAGE);
 

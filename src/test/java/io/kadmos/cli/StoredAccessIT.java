@@ -91,11 +91,14 @@ final class StoredAccessIT {
     @Test
     void aListedTokenCanBeSentBackWithOtherRules() {
         try (RunningGateway node = start()) {
-            String token = run(node, ADMIN, "token add shop --rule a/=write --rule b/=read --expires 1d").succeeded().strip();
+            String token = run(node, ADMIN, "token add shop --rule a/=write --rule b/=read --expires 1d").succeeded()
+                    .strip();
             assertThat(Stream.of("a/1", "b/1").map(key -> put(node, key, token))).containsExactly(201, 403);
-            String listed = run(node, ADMIN, "token list --json").json().list("tokens", Json.class).getLast().toString();
+            String listed = run(node, ADMIN, "token list --json").json().list("tokens", Json.class).getLast()
+                    .toString();
 
-            assertThat(node.put("/cluster/tokens/shop", listed.replace("a/", "c/"), TokenFile.ADMIN).statusCode()).isEqualTo(200);
+            assertThat(node.put("/cluster/tokens/shop", listed.replace("a/", "c/"), TokenFile.ADMIN).statusCode())
+                    .isEqualTo(200);
 
             assertThat(Stream.of("a/2", "c/2").map(key -> put(node, key, token))).containsExactly(403, 201);
         }

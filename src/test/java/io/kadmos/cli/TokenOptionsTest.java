@@ -31,7 +31,8 @@ final class TokenOptionsTest {
         Invocation created = create("--rule a/=read,write --rule year=27/=read --rule monitor");
 
         assertThat(created.err()).doesNotContain("Warning");
-        assertThat(created.succeeded()).containsSubsequence("\"a/\"", "[read, write]", "\"year=27/\"", "[read]", "\"\"", "[monitor]");
+        assertThat(created.succeeded()).containsSubsequence("\"a/\"", "[read, write]", "\"year=27/\"", "[read]", "\"\"",
+                "[monitor]");
     }
 
     @ParameterizedTest

@@ -134,7 +134,8 @@ abstract class ClientLockScenarios extends ClientFixture {
     void aWaiterTakesItsTicketToTheNextNode(int status) {
         inEachLanguage(it -> {
             FaultyProxy stopping = it.proxy(0, exchange -> exchange.respond(
-                    exchange.is("wait=") && exchange.header("Kadmos-Ticket").isEmpty() ? status : 503, WITH_TICKET, ""));
+                    exchange.is("wait=") && exchange.header("Kadmos-Ticket").isEmpty() ? status : 503, WITH_TICKET,
+                    ""));
             List<String> requests = new CopyOnWriteArrayList<>();
             FaultyProxy next = it.proxy(1, exchange -> {
                 requests.add(exchange.is("lease") && exchange.is("wait=") ? exchange.header("Kadmos-Ticket") : "other");

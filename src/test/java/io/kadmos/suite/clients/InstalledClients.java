@@ -118,19 +118,25 @@ final class InstalledClients {
     String testSpringExample() throws Exception {
         Path project = directory.resolve("shop");
         List<String> sources = ManualPage.examples("Spring Boot", "java", 2);
-        Files.writeString(Files.createDirectories(project.resolve("src/main/java/shop")).resolve("Shop.java"), sources.getFirst());
-        Files.writeString(Files.createDirectories(project.resolve("src/test/java/shop")).resolve("ShopTest.java"), sources.getLast());
+        Files.writeString(Files.createDirectories(project.resolve("src/main/java/shop")).resolve("Shop.java"),
+                sources.getFirst());
+        Files.writeString(Files.createDirectories(project.resolve("src/test/java/shop")).resolve("ShopTest.java"),
+                sources.getLast());
         String starter = "<groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter%s</artifactId>"
                 + "<version>" + SpringBootVersion.getVersion() + "</version>";
-        Files.writeString(project.resolve("pom.xml"), Files.readString(directory.resolve("pom.xml")).replace("<dependencies>",
-                "<parent>" + starter.formatted("-parent") + "<relativePath/></parent><dependencies><dependency>"
-                        + starter.formatted("") + "</dependency><dependency>" + starter.formatted("-test") + "</dependency>"));
+        Files.writeString(project.resolve("pom.xml"),
+                Files.readString(directory.resolve("pom.xml")).replace("<dependencies>",
+                        "<parent>" + starter.formatted("-parent") + "<relativePath/></parent><dependencies><dependency>"
+                                + starter.formatted("") + "</dependency><dependency>" + starter.formatted("-test")
+                                + "</dependency>"));
         String maven = "\"$CHECKOUT/mvnw\" -B -q \"-Dmaven.repo.local=$PWD/../repository\""
                 + " \"-Dmaven.repo.local.tail=$HOME/.m2/repository\" -DargLine=$MAVEN_OPTS";
-        Script.start(project, Map.of("JAVA_HOME", java17.toString(), "CHECKOUT", Path.of("").toAbsolutePath().toString(),
-                "MAVEN_OPTS", "-XX:TieredStopAtLevel=1"),
+        Script.start(project,
+                Map.of("JAVA_HOME", java17.toString(), "CHECKOUT", Path.of("").toAbsolutePath().toString(),
+                        "MAVEN_OPTS", "-XX:TieredStopAtLevel=1"),
                 ManualPage.examples("Testing your application", "sh", 1).getFirst().replace("mvn", maven)
-                        .replace("kadmos", JavaCommand.forNode().packagedJar().quoted())).succeed();
+                        .replace("kadmos", JavaCommand.forNode().packagedJar().quoted()))
+                .succeed();
         return Files.readString(project.resolve("target/surefire-reports/shop.ShopTest.txt"));
     }
 

@@ -56,7 +56,8 @@ final class EtcdImportIT {
             for (String filter : List.of("[.kvs[] | select(.lease | not)]", ".kvs |= map(select(.lease | not))")) {
                 Files.writeString(file, Tool.named("jq").run(filter, export).succeeded());
                 Invocation.of(kadmos, "import", file.toString(), "--strip-prefix=/").succeeded();
-                assertThat(Invocation.of(kadmos, "list", "app/").succeeded().lines()).containsExactly("app/a b", "app/empty");
+                assertThat(Invocation.of(kadmos, "list", "app/").succeeded().lines()).containsExactly("app/a b",
+                        "app/empty");
             }
         } finally {
             etcd.destroyForcibly().waitFor();
