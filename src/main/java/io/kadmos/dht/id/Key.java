@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable key: 1 to 512 bytes of valid UTF-8. Keys are compared byte by byte, without case folding or
  * normalization. Keys that start with a zero byte are internal, and clients cannot address them: idempotency records
  * (protocol.md R19), upload records and chunks (protocol.md L1), the records and results of transactions, and the
- * registers of the access document (protocol.md A1).
+ * registers of the access document (protocol.md D1).
  */
 public final class Key implements Comparable<Key> {
 

@@ -17,7 +17,7 @@ import io.kadmos.dht.register.access.AccessCopy;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * The part of {@link Node} for the tokens and policies that the cluster stores (protocol.md A1 to A5). Any thread may
+ * The part of {@link Node} for the tokens and policies that the cluster stores (protocol.md D1 to D5). Any thread may
  * call any method. Every future completes within {@link #MAX_DURATION}.
  */
 public final class NodeAccess {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
 /**
- * The tokens and policies that a cluster stores (protocol.md A1). Copies can be merged in any order. Immutable.
+ * The tokens and policies that a cluster stores (protocol.md D1). Copies can be merged in any order. Immutable.
  *
  * @param revision the HLC timestamp of the content; 0 before the first edit
  * @param content the tokens and policies, which the core does not interpret

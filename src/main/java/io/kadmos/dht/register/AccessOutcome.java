@@ -1,6 +1,6 @@
 package io.kadmos.dht.register;
 
-/** How a change of the stored tokens and policies ended (protocol.md A2). */
+/** How a change of the stored tokens and policies ended (protocol.md D2). */
 public enum AccessOutcome implements Refused.Reason {
 
     /** Every request that arrives from now on obeys the change. */

@@ -28,7 +28,7 @@ import io.kadmos.dht.runtime.Disk.Scanned;
  * What this node persists about itself: the number of starts, the disk of the bootstrap coordinator (protocol.md F2),
  * the bootstrap record (protocol.md F3, F4), the promise ceiling (protocol.md R3), a broken closed timestamp
  * (protocol.md R22), whether the cluster was restored (protocol.md R24), its features (protocol.md U2, U3), the
- * write count at the first unverified start (protocol.md B2), and its copy of the access document (protocol.md A3).
+ * write count at the first unverified start (protocol.md B2), and its copy of the access document (protocol.md D3).
  * Peer addresses are stored only as a hint.
  *
  * <p>

@@ -15,7 +15,7 @@ import io.kadmos.problem.Problem;
 import io.kadmos.service.stored.AccessGate;
 
 /**
- * Decides which requests wait while this node's copy of the stored tokens and policies is not fresh (protocol.md A3).
+ * Decides which requests wait while this node's copy of the stored tokens and policies is not fresh (protocol.md D3).
  * A route that is not listed here waits. Thread-safe.
  */
 @Component

@@ -18,7 +18,7 @@ import io.kadmos.simulation.cluster.Machine;
 
 /**
  * Changes the access document, and checks that every request obeys all changes that had succeeded when it arrived
- * (protocol.md A2, A3). Each edit appends a word to the content, so a lost edit is noticed too.
+ * (protocol.md D2, D3). Each edit appends a word to the content, so a lost edit is noticed too.
  */
 public final class AccessChecker {
 

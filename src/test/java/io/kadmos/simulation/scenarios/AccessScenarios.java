@@ -17,7 +17,7 @@ import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Fact;
 import io.kadmos.simulation.script.ScriptedScenario;
 
-/** Scripted scenarios in which a node misses a change of the tokens and policies (protocol.md A2, A3). */
+/** Scripted scenarios in which a node misses a change of the tokens and policies (protocol.md D2, D3). */
 public final class AccessScenarios {
 
     private AccessScenarios() {}

@@ -20,7 +20,7 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Edits the access document and revokes tokens (protocol.md A2). A change succeeds once all registers have it and every
+ * Edits the access document and revokes tokens (protocol.md D2). A change succeeds once all registers have it and every
  * read that missed it is too old to serve a request. That includes a change which is already visible, because its first
  * attempt may have stopped midway. Event loop only.
  */
@@ -81,7 +81,7 @@ public record AccessChanges(AccessRegisters registers) {
         }
     }
 
-    /** Writes what any register or this node still has to all registers, after a recovery (protocol.md A4). */
+    /** Writes what any register or this node still has to all registers, after a recovery (protocol.md D4). */
     public void repair(Consumer<AccessOutcome> done) {
         readAll(areRead -> {
             if (registers.document().isEmpty()) {

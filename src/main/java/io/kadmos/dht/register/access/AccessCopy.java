@@ -21,7 +21,7 @@ import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Keeps this node's copy of the access document fresh (protocol.md A3).
+ * Keeps this node's copy of the access document fresh (protocol.md D3).
  *
  * <p>
  * A request must obey every change that has succeeded, but must not cost a read. So a change is written to all 16
@@ -97,7 +97,7 @@ public final class AccessCopy {
         return lastRead != null || provisional != null;
     }
 
-    /** Tries to learn what the reachable members know, for a request that needs no quorum (protocol.md A5). */
+    /** Tries to learn what the reachable members know, for a request that needs no quorum (protocol.md D5). */
     public void askSurvivors(Runnable done) {
         awaitingSurvivors.add(done);
         if (awaitingSurvivors.size() == 1) {

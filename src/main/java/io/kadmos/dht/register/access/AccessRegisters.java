@@ -42,7 +42,7 @@ import io.kadmos.dht.storage.NodeMetadata;
 
 /**
  * Reads and writes the 16 registers of the access document, and merges what it reads into this node's saved copy
- * (protocol.md A1, A4). Reads share no queue and no memory permit with clients, so an overload does not starve them.
+ * (protocol.md D1, D4). Reads share no queue and no memory permit with clients, so an overload does not starve them.
  * {@link #document} is thread-safe; everything else runs on the event loop.
  */
 public final class AccessRegisters {
