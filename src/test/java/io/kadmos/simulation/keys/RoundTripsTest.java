@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -84,11 +83,18 @@ class RoundTripsTest {
     @ParameterizedTest
     @EnumSource(Situation.class)
     void takesThePublishedNumberOfRoundTrips(Situation situation) throws IOException {
-        List<String> published = Files.readAllLines(PAGE).stream()
-                .dropWhile(line -> !line.equals("## " + situation.heading))
-                .dropWhile(line -> !line.startsWith("|---")).skip(1).takeWhile(line -> line.startsWith("|")).toList();
-
-        assertThat(Stream.of(Kind.values()).map(kind -> row(situation, kind))).containsExactlyElementsOf(published);
+        List<Long> published = Files.readAllLines(PAGE).stream()
+                .filter(line -> line.startsWith("| " + situation.heading))
+                .flatMap(line -> Stream.of(line.split("\\|")).skip(2)).map(String::strip).map(Long::valueOf).toList();
+        for (Kind kind : Kind.values()) {
+            List<Long> plainAndKeyed = switch (kind) {
+                case GET -> List.of(published.getFirst(), published.getFirst());
+                case TRANSACTION -> published.subList(3, 5);
+                default -> published.subList(1, 3);
+            };
+            assertThat(row(situation, kind)).as(kind.label).isEqualTo(
+                    plainAndKeyed.stream().flatMap(count -> SIZES.stream().map(_ -> count)).toList());
+        }
     }
 
     /** A lock alternates plain and keyed writes. The median would hide one slow write in six. */
@@ -133,7 +139,7 @@ class RoundTripsTest {
         return scenario;
     }
 
-    private static String row(Situation situation, Kind kind) {
+    private static List<Long> row(Situation situation, Kind kind) {
         Scenario scenario = distantNodes(situation);
         Iterator<Key> keys = Stream.iterate(0, i -> i + 1).map(i -> Key.of("key-" + i)).filter(key -> scenario.cluster()
                 .members(key).contains(scenario.machine(0)) != (situation == Situation.NO_REPLICA)).iterator();
@@ -151,8 +157,7 @@ class RoundTripsTest {
         // Only the first write after a reconfiguration finds a record of the earlier epoch.
         int samples = situation == Situation.NEW_EPOCH ? 1 : SAMPLES;
         return clients.stream().map(client -> LongStream.generate(() -> client.roundTrips(kind)).limit(samples).sorted()
-                .toArray()[samples / 2]).map(String::valueOf)
-                .collect(Collectors.joining(" | ", "| " + kind.label + " | ", " |"));
+                .toArray()[samples / 2]).toList();
     }
 
     /** Uses its own two keys through node 0, with one size of value. */
