@@ -51,7 +51,7 @@ final class ArchitectureTest {
             Pattern.compile("(\\[L)?io\\.kadmos\\.(client\\..*|format\\.(Json|DotSegments)(\\$.*)?)"));
 
     /** The permitted imports between packages, read from the table in dependencies.md. */
-    private static final List<Row> TABLE = Row.read(Path.of("docs/internals/dependencies.md"));
+    private static final List<Row> TABLE = Row.read(Path.of("src/quality/dependencies.md"));
 
     /** Methods that read the clock, generate random numbers or leave the event loop, by class and method name. */
     private static final Pattern AMBIENT = Pattern.compile(String.join("|",
