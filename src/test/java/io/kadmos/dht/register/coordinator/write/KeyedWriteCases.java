@@ -2,6 +2,7 @@ package io.kadmos.dht.register.coordinator.write;
 
 import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
 import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
@@ -141,6 +142,11 @@ public final class KeyedWriteCases {
         OpId write = counter.newWrite();
         counter.loseAccepts(counter.recordOf(write), members);
         counter.add(write);
+        // The record is stored with one of the next writes, which must come before the one that evicts its entry.
+        for (int i = 1; i < WriteHistory.REMEMBERED && counter.replicas.lostCalls.isEmpty(); i++) {
+            counter.add(counter.newWrite());
+        }
+        assertThat(counter.replicas.lostCalls).as("lost writes of the record").isNotEmpty();
         counter.heal();
         return write;
     }
