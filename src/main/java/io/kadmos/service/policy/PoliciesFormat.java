@@ -98,9 +98,8 @@ final class PoliciesFormat {
     private String prefix(Node node) {
         String prefix = text(node);
         if (prefix.startsWith("/") && !prefix.startsWith("/kv/")) {
-            throw mustBe(node, "prefix", "that of keys such as app/a, whose URL is /kv/app/a (no policy can apply to a"
-                    + " key such as /app/a, even with the prefix app/; kadmos import --strip-prefix / renames"
-                    + " such keys)");
+            throw mustBe(node, "prefix", "without a leading slash (no policy can apply to a key such as /app/a, even"
+                    + " with the prefix app/; kadmos import --strip-prefix / renames such keys)");
         }
         if (!prefix.endsWith("/") || NOT_LITERAL.matcher(prefix).find()) {
             throw mustBe(node, "prefix", "the beginning of the keys with a final slash, such as gradle/, without a"
