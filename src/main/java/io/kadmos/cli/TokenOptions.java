@@ -80,7 +80,7 @@ final class TokenOptions {
     private static Json parseRule(String text) {
         int end = text.lastIndexOf('=');
         List<String> allowed = List.of(text.substring(end + 1).split(",", -1));
-        if (end <= 0 && !OF_CLUSTER.containsAll(allowed)) {
+        if (end == 0 || (end < 0 && !OF_CLUSTER.containsAll(allowed))) {
             throw Failure.usage(
                     "--rule must have a prefix and its permissions, such as carts/=read,write, not \"" + text + "\"");
         }

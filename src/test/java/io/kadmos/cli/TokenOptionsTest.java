@@ -36,7 +36,7 @@ final class TokenOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"=read", "a/", "a/=", "a/=admin", "a/=read --allow write", "a/=read --prefix b/"})
+    @ValueSource(strings = {"=read", "=admin", "a/", "a/=", "a/=admin", "a/=read --allow write", "a/=read --prefix b/"})
     void refusesAnAmbiguousRule(String rule) {
         assertThat(create("--rule " + rule)).returns(Failure.USAGE, Invocation::exitCode).extracting(Invocation::err)
                 .asString().contains("--rule");
