@@ -108,6 +108,8 @@ record ImportFile(Path path, boolean requiresValues) {
         }
         require(parser, !hasMore,
                 "the range is truncated to " + present + " of " + count + " keys; export it without --limit");
+        require(parser, present > 0 || count == 0,
+ "the range has none of its " + count + " keys; check your filter, and export it without --count-only");
         return Math.max(0, count - present);
     }
 

@@ -18,8 +18,9 @@ import io.kadmos.format.Json;
 /** The options of {@code kadmos import} that select and convert the keys of a file. */
 final class ImportKeys {
 
-    /** A path such as /app/key has only characters of Base64, but the Base64 of text never begins with a slash. */
-    private static final Pattern BASE64 = Pattern.compile("(?!/[a-z][A-Za-z0-9/]*$)[A-Za-z0-9+/]+={0,2}");
+    /** Excludes paths such as /app/Key and app/host, which have only its characters, but encode no usual key. */
+    private static final Pattern BASE64 = Pattern
+            .compile("(?!(/[a-z][A-Za-z0-9/]*|[a-z]{2,}/[a-z0-9/]*)$)[A-Za-z0-9+/]+={0,2}");
     private static final Pattern ENCODED_PATH = Pattern.compile("L[0-3yz].*");
 
     @Option(names = "--prefix", paramLabel = "PREFIX",
@@ -79,7 +80,8 @@ final class ImportKeys {
         boolean isBase64 = key.length() % 4 == 0 && BASE64.matcher(key).matches();
         if (source == ImportSource.ETCD_KEY && !isBase64) {
             areKeysDecoded = true;
-            warnings.add("the keys of etcd are not Base64 in this file, so they are stored as they are written");
+            warnings.add("the keys of etcd are not Base64 in this file, so they are stored as they are written;"
+ + " the values must still be Base64, and are decoded");
         }
         if (source == ImportSource.CONSUL_EXPORT && !object.has("flags") && isBase64
                 && ENCODED_PATH.matcher(key).matches()) {

@@ -164,6 +164,7 @@ final class ImportIT {
             filtered | {"header":{},"kvs":[ETCD],"count":9}
             text     | [{"key":"app/text","version":1,"value":"aGk="},{"key":"app/t","version":1,"value":""}]
             null     | [{"key":"YXBwL251bGw=","value":"aGk=","lease":null}]
+            host     | [{"key":"app/host","version":3,"value":"aGk="}]
             pair     | [{"key":"app/pair","value":"aGk="}]
             recurse  | [{"LockIndex":0,"Key":"app/recurse","Flags":0,"Value":"aGk="},{"Key":"app/r/","Value":null}]
             """)
@@ -181,6 +182,7 @@ final class ImportIT {
             [{"key":"L2FwcC9r","value":"aGk="}]                   | look like Base64
             [{"key":"k","value":"aGk=","namespace":"team"}]       | namespaces
             {"key":"YXBwL2s=","value":"aGk="}                     | etcdctl get -w json
+            {"header":{},"count":5}                               | --count-only
             ["app/k"]                                             | consul kv export
             """)
     void saysWhatIsWrongWithAnExport(String file, String advice) throws IOException {
