@@ -3,12 +3,14 @@ package io.kadmos.client;
 import static io.kadmos.client.ClientScenario.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,6 +54,19 @@ final class CallTimeoutTest {
             exchange.respond(423, "text/plain\r\nKadmos-Ticket: 7", "another holder");
         });
         assertThat(client.tryLock("k", Duration.ofHours(1), Duration.ofSeconds(1))).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void isNotUsedUpByTheShortAttemptOfEveryCall() {
+        node.use(exchange -> {
+            Thread.sleep(1_500);
+            exchange.respond(200, "text/plain\r\nKadmos-Version: 1", "slow");
+        });
+        try (KadmosClient limited = KadmosClient.builder(node.url()).callTimeout(Duration.ofMillis(2_400)).build()) {
+            await().atMost(Duration.ofMinutes(1)).ignoreException(KadmosException.class)
+                    .until(() -> limited.get("k").isPresent());
+        }
     }
 
     @Test

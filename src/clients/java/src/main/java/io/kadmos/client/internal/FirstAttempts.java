@@ -27,7 +27,11 @@ final class FirstAttempts {
     /** Records that the response to any attempt has begun. */
     void responded(Request request, Deadline requestedAt) {
         if (request.firstLimit().filter(limit -> requestedAt.plus(limit).hasPassed()).isPresent()) {
-            slowUntil = Deadline.after(SLOW_TIME);
+            suspend();
         }
+    }
+
+    void suspend() {
+        slowUntil = Deadline.after(SLOW_TIME);
     }
 }

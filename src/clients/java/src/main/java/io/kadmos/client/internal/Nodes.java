@@ -375,6 +375,9 @@ public final class Nodes {
 
         /** Selects the next node, and pauses after each round. @throws ClientFailure if no retry is left */
         private void prepareRetry(Request request, IOException failure) {
+            if (limit.hasPassed()) { // the time of a call may suffice without a short attempt
+                firstAttempts.suspend();
+            }
             // The node of an abandoned attempt still gets a full one, however short the retry time is.
             boolean mayRetry = failure instanceof Attempt.Abandoned || mayRetryAfter(failure, request);
             String url = urls.get(current);
