@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.cli.Cli;
-import io.kadmos.cli.DevCommand;
+import io.kadmos.cli.process.DevCommand;
 import io.kadmos.config.startup.CommandLine;
 import io.kadmos.demo.DemoCommand;
 import io.kadmos.demo.DevNode;

@@ -18,6 +18,33 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
+import io.kadmos.cli.access.LoginCommand;
+import io.kadmos.cli.access.PolicyCommand;
+import io.kadmos.cli.access.TokenCommand;
+import io.kadmos.cli.access.WhoamiCommand;
+import io.kadmos.cli.backup.BackupCommand;
+import io.kadmos.cli.backup.RestoreCommand;
+import io.kadmos.cli.cluster.CanStopCommand;
+import io.kadmos.cli.cluster.DrainCommand;
+import io.kadmos.cli.cluster.RecoverCommand;
+import io.kadmos.cli.cluster.RemoveNodeCommand;
+import io.kadmos.cli.cluster.StatusCommand;
+import io.kadmos.cli.cluster.UsageCommand;
+import io.kadmos.cli.common.Action;
+import io.kadmos.cli.common.Arguments;
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Terminal;
+import io.kadmos.cli.keys.DeleteCommand;
+import io.kadmos.cli.keys.GetCommand;
+import io.kadmos.cli.keys.HistoryCommand;
+import io.kadmos.cli.keys.ListCommand;
+import io.kadmos.cli.keys.PutCommand;
+import io.kadmos.cli.keys.RevertCommand;
+import io.kadmos.cli.keys.TransactionCommand;
+import io.kadmos.cli.keys.WatchCommand;
+import io.kadmos.cli.migration.ImportCommand;
+import io.kadmos.cli.process.LockCommand;
+import io.kadmos.cli.setup.InitCommand;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.format.BuildVersion;
 
@@ -80,7 +107,7 @@ public final class Cli {
     }
 
     /** Runs a command and returns its exit code. */
-    static int run(List<String> given, Terminal terminal) {
+    public static int run(List<String> given, Terminal terminal) {
         CommandLine parser = parser(given.isEmpty() ? "" : given.getFirst());
         List<String> arguments = Arguments.withHelpAsOption(given, parser, terminal);
         parser.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));

@@ -7,6 +7,8 @@ import java.util.Properties;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import io.kadmos.cli.common.Arguments;
+
 final class ArgumentsTest {
 
     @ParameterizedTest

@@ -32,6 +32,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.cli.access.SecretStore;
+import io.kadmos.cli.backup.BackupPart;
+import io.kadmos.cli.backup.BackupScan;
+import io.kadmos.cli.common.ClientOptions;
+import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Exchanges;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;

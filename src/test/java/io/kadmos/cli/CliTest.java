@@ -35,6 +35,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.cli.backup.BackupPart;
+import io.kadmos.cli.backup.BackupScan;
+import io.kadmos.cli.common.Arguments;
+import io.kadmos.cli.common.ClientOptions;
+import io.kadmos.cli.common.StandardInput;
+import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Exchanges;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;

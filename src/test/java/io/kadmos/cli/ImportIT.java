@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.cli.common.Failure;
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
+import io.kadmos.cli.common.Terminal;
 import io.kadmos.format.Json;
 
 /** A command that has run in this process, with its exit code and output. */

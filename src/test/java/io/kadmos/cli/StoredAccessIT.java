@@ -26,6 +26,7 @@ import org.rocksdb.RocksDB;
 
 import io.kadmos.access.TestIssuer;
 import io.kadmos.access.TokenEntry;
+import io.kadmos.cli.common.Failure;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.AccessDocument;
 import io.kadmos.format.Json;

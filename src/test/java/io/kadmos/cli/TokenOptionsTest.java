@@ -8,6 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.cli.common.Failure;
+
 /** The options of a new token, as scripts get them wrong. */
 final class TokenOptionsTest {
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Terminal;
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.FaultyProxy;

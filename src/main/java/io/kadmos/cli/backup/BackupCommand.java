@@ -1,0 +1,195 @@
+package io.kadmos.cli.backup;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import io.kadmos.cli.common.Action;
+import io.kadmos.cli.common.ClientOptions;
+import io.kadmos.cli.common.Digests;
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.ObservedStream;
+import io.kadmos.cli.common.TemporaryFile;
+import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.Response;
+import io.kadmos.format.Json;
+
+/** {@code kadmos backup}. */
+@Command(description = "Export all keys to a file.", footer = {
+        "%nThe backup is verified and then renamed into place, so a failed backup leaves no file.",
+        "If a node fails, the export starts again on the next one.", "%nExamples:",
+        "  kadmos backup backup.ndjson.gz", "  kadmos backup /backups --keep 7"})
+public final class BackupCommand implements Action {
+
+    @Parameters(paramLabel = "FILE", description = "The file to write, compressed if its name ends with .gz. In a"
+            + " directory, the file is named kadmos-TIME.ndjson.gz, or kadmos-HASH-TIME.ndjson.gz with --prefix.")
+    String name = "";
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Export only the keys with this prefix.")
+    String prefix = "";
+
+    @Option(names = "--include-caches", description = "Also export the values that a cache policy may evict.")
+    boolean includesCaches;
+
+    @Option(names = "--keep", paramLabel = "N", description = "After a successful backup into a directory, delete all"
+            + " but the N newest backups that this command wrote there for the same cluster and prefix. The newest"
+            + " consistent backup is always kept.")
+    @Nullable Integer keep;
+
+    @Option(names = "--allow-partial", description = "Keep the backup even if it lacks corrupt keys.")
+    boolean allowsPartial;
+
+    @Option(names = "--consistent", description = "Fail, instead of warning, if the backup is not a snapshot of one"
+            + " moment.")
+    boolean mustBeConsistent;
+
+    @Mixin
+    ClientOptions options = new ClientOptions();
+
+    @Override
+    public void run(Terminal terminal) {
+        Path target = target();
+        boolean isDirectory = Files.isDirectory(target);
+        if (keep != null && keep < 1) {
+            throw Failure.usage("--keep must be at least 1");
+        }
+        if (keep != null && !isDirectory) {
+            throw Failure.usage("with --keep, " + target + " must be an existing directory");
+        }
+        if (target.toString().equals("-") || (!isDirectory && Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+                && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {
+            throw Failure.usage("FILE must be a regular file or a directory, not " + target);
+        }
+        BackupSeries series = new BackupSeries(target, prefix);
+        Path file = isDirectory ? series.nextFile() : target;
+        BackupScan backup = write(options.connect(terminal), file, terminal);
+        String omissions = backup.omissions();
+        List<Path> deleted = keep == null || omissions != null
+                ? List.of()
+                : series.prune(file, backup, keep, terminal);
+        if (omissions != null) {
+            terminal.report("Warning: the backup lacks " + omissions + "; no older backup was deleted");
+        }
+        if (!backup.isConsistent()) {
+            terminal.report("Warning: " + inconsistency(backup));
+        }
+        if (backup.keys() == 0 && !prefix.isEmpty()) {
+            terminal.warn("the backup has no key that starts with \"" + prefix + "\"");
+        }
+        if (options.isJson) {
+            terminal.print(new Json().put("file", file).put("keys", backup.keys()).put("partial", omissions != null)
+                    .put("consistent", backup.isConsistent()).put("deleted", deleted).toString());
+        } else {
+            terminal.print("Wrote " + backup.keys() + " keys to " + file);
+            deleted.forEach(old -> terminal.print("Deleted " + old));
+        }
+    }
+
+    private static String inconsistency(BackupScan backup) {
+        return "the backup is not consistent, so it can hold a part of a transaction; "
+                + (backup.consistency().isEmpty()
+                        ? "a consistent backup requires nodes of version 0.6.0 or later"
+                        : "the log of the exporting node has the cause");
+    }
+
+    /** A path drops a final slash, which would turn a missing directory into the name of the file. */
+    private Path target() {
+        try {
+            Path target = Path.of(name);
+            if ((name.endsWith("/") || name.endsWith(File.separator)) && !Files.isDirectory(target)) {
+                throw Failure.usage(name + " must be an existing directory");
+            }
+            return target;
+        } catch (InvalidPathException e) {
+            throw Failure.usage("FILE must be a valid path: " + e.getMessage());
+        }
+    }
+
+    private BackupScan write(Nodes nodes, Path file, Terminal terminal) {
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        boolean compresses = file.toString().toLowerCase(Locale.ROOT).endsWith(".gz");
+        Request request = new Request("GET", "/cluster/export").parameter("partial", "").prefix(prefix).slow()
+                .parameter("includeCaches", includesCaches ? "" : null).parameter("reportConsistency", "")
+                .header("Accept-Encoding", compresses ? "gzip" : "identity");
+        try (TemporaryFile temporary = BackupSeries.temporaryFileIn(directory)) {
+            BackupScan backup = nodes.send(request,
+                    response -> receive(response.successful(), temporary.path(), compresses, terminal));
+            if (backup.omissions() != null && !allowsPartial) {
+                throw new Failure("the backup lacks " + backup.omissions() + "; to keep it, add --allow-partial");
+            }
+            if (mustBeConsistent && !backup.isConsistent()) {
+                throw new Failure(inconsistency(backup) + "; it was not kept, because of --consistent");
+            }
+            sync(temporary.path(), StandardOpenOption.WRITE);
+            Files.move(temporary.path(), file, StandardCopyOption.ATOMIC_MOVE);
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                sync(directory, StandardOpenOption.READ);
+            }
+            return backup;
+        } catch (IOException e) {
+            throw Failure.cannot("write " + file, e);
+        }
+    }
+
+    private static void sync(Path path, StandardOpenOption mode) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, mode)) {
+            channel.force(true);
+        }
+    }
+
+    /** Verifies the bytes while it stores them. A proxy may have removed the compression. */
+    private BackupScan receive(Response response, Path file, boolean compresses, Terminal terminal) throws IOException {
+        if (response.header("Kadmos-Caches") != null) {
+            terminal.report("The backup omits the entries of caches; add --include-caches to keep them.");
+        }
+        OutputStream plain = Files.newOutputStream(file);
+        boolean mustCompress = compresses && !"gzip".equals(response.header("Content-Encoding"));
+        try (OutputStream out = mustCompress ? new GZIPOutputStream(plain) : plain) {
+            InputStream stored = new ObservedStream(response.body(), (bytes, offset, length) -> {
+                try {
+                    out.write(bytes, offset, length);
+                } catch (IOException e) {
+                    throw Failure.cannot("write " + name, e);
+                }
+            });
+            BackupScan backup = new BackupScan(stored);
+            for (Json line = backup.next(); line != null; line = backup.next()) {
+                if (line.has("key")) {
+                    received(line.text("key"), backup.keys(), terminal);
+                }
+            }
+            return backup;
+        }
+    }
+
+    /** An export proceeds in the order of the keys' hashes, so the hash of a key is the fraction that is done. */
+    private void received(String key, long count, Terminal terminal) {
+        if (!key.startsWith(prefix)) {
+            throw new Failure("--prefix requires nodes of version 0.3.0 or later");
+        }
+        if (terminal.wantsProgress()) {
+            int position = Short.toUnsignedInt(ByteBuffer.wrap(Digests.of("SHA-1", key)).getShort());
+            terminal.progress(position / 65_536.0, count + " keys");
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.kadmos.cli.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.kadmos.format.Json;
+
+/**
+ * What is wrong with the nodes and slots of a cluster, and what to do about it. The advice depends on the whole state:
+ * for example, a dead node can be emptied or removed only while every slot has a quorum without it.
+ */
+record Diagnosis(ClusterState state) {
+
+    private static final String READINESS = "/actuator/health/readiness on its management port";
+
+    /** Which keys are unavailable through this node; empty if none is. */
+    Optional<String> outage() {
+        if (!hasJoined() || (withoutQuorum() > 0 && withoutQuorum() == state.slots())) {
+            return Optional.of("all keys are unavailable");
+        }
+        return withoutQuorum() > 0 ? Optional.of("some keys are unavailable") : Optional.empty();
+    }
+
+    /** The problems, the most urgent first. */
+    List<String> problems() {
+        if (!hasJoined()) {
+            return List.of(state.self() + " is not in a cluster yet. Start every node of"
+                    + " kadmos.cluster.initial-members, or for an existing cluster, a node of kadmos.peer.seeds. If"
+                    + " they are running, read the reason at " + READINESS + ".");
+        }
+        List<String> problems = new ArrayList<>();
+        if (withoutQuorum() > 0) {
+            problems.add(quorumLoss());
+        }
+        silent().forEach(name -> problems.add(name + " does not respond. " + startAdvice() + removalAdvice(name)));
+        unlisted().forEach(id -> problems.add("node " + id + " holds slots, but has not responded since "
+                + state.self() + " started. " + startAdvice()));
+        notServing().forEach(name -> problems.add(name + " serves no slot. If it has not just started, read the reason"
+                + " at " + READINESS + "."));
+        if (withoutQuorum() == 0 && underReplicated() > 0 && !isSmallButComplete()) {
+            problems.add(underReplicated() + " of " + state.slots() + " slots have too few copies. " + copiesAdvice()
+                    + (slots().has("withoutQuorum") // a node before 0.5.0 does not report a quorum loss
+                            ? ""
+                            : " If keys return 503, empty no data directory: start the nodes that are down, or if"
+                                    + " their disks are lost permanently, run: kadmos recover"));
+        }
+        for (List<?> link : state.cluster().list("brokenLinks", List.class)) {
+            problems.add(link.getFirst() + " and " + link.getLast() + " cannot reach each other. Allow UDP between"
+                    + " their peer ports in both directions.");
+        }
+        return List.copyOf(problems);
+    }
+
+    /** The warnings. There are none during an outage, because their advice requires a quorum. */
+    List<String> warnings() {
+        if (outage().isPresent()) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>();
+        if (isSmallButComplete()) {
+            warnings.add("each key has " + state.activeNodes() + " of " + state.replicationFactor() + " copies. Add"
+                    + " nodes so that the cluster survives the loss of one.");
+        }
+        state.nodes().forEach(node -> warnings.addAll(new NodeSpace(node).warnings()));
+        Json placement = state.cluster().object("placement");
+        if (placement.has("warning")) {
+            warnings.add(placement.text("warning"));
+        }
+        if (!state.isSettled()) {
+            warnings.add("data is moving. Wait until this warning is gone before you remove a node or a disk.");
+        }
+        return List.copyOf(warnings);
+    }
+
+    private String quorumLoss() {
+        String loss = withoutQuorum() + " of " + state.slots() + " slots have no quorum, so their keys can be neither"
+                + " read nor written. ";
+        if (areAllServing()) {
+            return loss + "All nodes are running, but some have a new data directory. Restart them with their"
+                    + " original ones. Only if those are lost permanently, run: kadmos recover";
+        }
+        return loss + "Bring back the nodes below. If they are running, check UDP between them and " + state.self()
+                + ". Only if their disks are lost permanently, run: kadmos recover";
+    }
+
+    private String startAdvice() {
+        return withoutQuorum() > 0
+                ? "Start it with its data directory."
+                : "Start it, with an empty data directory if its data is lost or it was force-removed.";
+    }
+
+    private String removalAdvice(String name) {
+        if (withoutQuorum() > 0) {
+            return "";
+        }
+        return " To remove it permanently instead, " + (hasTooFewNodes() ? "add a node and " : "")
+                + "run: kadmos remove-node " + name;
+    }
+
+    private String copiesAdvice() {
+        if (!areAllServing()) {
+            return "Bring back or replace the nodes above.";
+        }
+        if (hasTooFewNodes()) {
+            return "Add a node, because " + state.replicationFactor() + " copies need as many active nodes.";
+        }
+        List<String> full = state.nodes().stream().filter(node -> node.object("storage").isTrue("full"))
+                .map(node -> node.text("name")).sorted().toList();
+        return "All nodes are running, so wait until the copies are rebuilt." + (full.isEmpty()
+                ? ""
+                : " First free disk space on " + String.join(", ", full) + ", because a full node receives no copies.");
+    }
+
+    /** Whether copies are missing only because the cluster has fewer nodes than its replication factor. */
+    private boolean isSmallButComplete() {
+        return hasTooFewNodes() && unlisted().isEmpty() && state.nodes().stream()
+                .allMatch(node -> node.text("state").equals("active") || node.number("slots") == 0);
+    }
+
+    private boolean hasTooFewNodes() {
+        return state.activeNodes() < state.replicationFactor();
+    }
+
+    private boolean areAllServing() {
+        return silent().isEmpty() && unlisted().isEmpty() && notServing().isEmpty();
+    }
+
+    /** The names of the nodes that hold slots and do not respond. */
+    private List<String> silent() {
+        return state.nodes().stream().filter(node -> node.text("state").equals("suspect") && node.number("slots") > 0)
+                .map(node -> node.text("name")).sorted().toList();
+    }
+
+    /** The names of the nodes that respond but serve no slot. */
+    private List<String> notServing() {
+        return state.nodes().stream().filter(node -> node.text("state").equals("joining"))
+                .map(node -> node.text("name")).sorted().toList();
+    }
+
+    /** The IDs of the nodes that hold slots and have been down since this node started, so it lacks their names. */
+    private List<String> unlisted() {
+        List<String> listed = state.nodes().stream().map(node -> node.text("id")).toList();
+        return state.cluster().object("placement").list("nodes", Json.class).stream().map(node -> node.text("id"))
+                .filter(id -> !listed.contains(id)).toList();
+    }
+
+    private boolean hasJoined() {
+        return slots().number("active") + slots().number("moving") > 0;
+    }
+
+    private long withoutQuorum() {
+        return slots().number("withoutQuorum");
+    }
+
+    private long underReplicated() {
+        return slots().number("underReplicated");
+    }
+
+    private Json slots() {
+        return state.cluster().object("slots");
+    }
+}

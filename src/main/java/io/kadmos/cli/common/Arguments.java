@@ -1,0 +1,106 @@
+package io.kadmos.cli.common;
+
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import picocli.CommandLine;
+
+/** Checks the arguments before they are parsed. */
+public final class Arguments {
+
+    /** The names that other tools use for the commands. */
+    private static final Map<String, String> SYNONYMS = Map.of("ls", "list", "keys", "list", "rm", "delete", "del",
+            "delete", "set", "put", "cat", "get", "export", "backup", "health", "status");
+
+    private Arguments() {}
+
+    /**
+     * Java replaces bytes that it cannot decode before the program sees them, which would store another key or value.
+     *
+     * @param original the file in which Linux keeps the bytes of the arguments
+     */
+    public static void requireDecoded(List<String> arguments, Path original) {
+        if (arguments.stream().noneMatch(each -> each.indexOf('\uFFFD') >= 0)) {
+            return;
+        }
+        try {
+            var _ = Files.readString(original);
+        } catch (CharacterCodingException _) {
+            throw Failure.usage("arguments must be valid UTF-8; pass a binary value on standard input");
+        } catch (IOException _) { // another system, where only the locale can be checked
+        }
+        if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
+            throw Failure.usage("an argument has characters that the locale cannot represent; set LC_ALL=C.UTF-8");
+        }
+    }
+
+    /** On Windows, Java passes a question mark for each character that the system's code page lacks. */
+    public static boolean mayHaveLostCharacters(List<String> arguments, Properties system) {
+        return system.getProperty("os.name", "").startsWith("Windows")
+                && !"UTF-8".equals(system.getProperty("sun.jnu.encoding"))
+                && arguments.stream().anyMatch(each -> each.contains("?"));
+    }
+
+    /**
+     * Turns {@code help token add} into {@code token add --help}. It drops whatever is no command, so that the help
+     * always succeeds, and no command can run.
+     */
+    public static List<String> withHelpAsOption(List<String> arguments, CommandLine parser, Terminal terminal) {
+        if (arguments.isEmpty() || !arguments.getFirst().equals("help")) {
+            return arguments;
+        }
+        List<String> known = new ArrayList<>();
+        Map<String, CommandLine> commands = parser.getSubcommands();
+        for (String word : arguments.stream().dropWhile("help"::equals).toList()) {
+            CommandLine command = commands.get(word);
+            if (command == null) {
+                if (!commands.isEmpty() && !word.startsWith("-")) {
+                    terminal.warn("unknown command \"" + word + "\"");
+                }
+                break;
+            }
+            known.add(word);
+            commands = command.getSubcommands();
+        }
+        known.add("--help");
+        return known;
+    }
+
+    /** Rejects a first argument that is neither a command nor a request for help. */
+    public static void requireCommand(List<String> arguments, Set<String> commands) {
+        String first = arguments.isEmpty() ? "--help" : arguments.getFirst();
+        if (commands.contains(first) || first.equals("--help") || first.equals("-h")) {
+            return;
+        }
+        if (first.startsWith("-")) {
+            throw Failure.usage("the command must be the first argument, before " + first.split("=", 2)[0]);
+        }
+        String word = first.toLowerCase(Locale.ROOT);
+        Optional<String> meant = Optional.ofNullable(SYNONYMS.get(word)).or(() -> commands.stream()
+                .filter(each -> difference(each, word) <= 2 || arguments.contains(each))
+                .min(Comparator.comparingInt(each -> difference(each, word))));
+        throw Failure.usage("unknown command \"" + first + "\". " + meant.map(each -> "Did you mean " + each + "?")
+                .orElse("The command must be one of: " + String.join(", ", commands)));
+    }
+
+    /** The number of letters that only one of two words has, so that swapped letters do not count. */
+    private static int difference(String one, String other) {
+        StringBuilder unmatched = new StringBuilder(one);
+        for (int i = 0; i < other.length(); i++) {
+            int at = unmatched.indexOf(other.substring(i, i + 1));
+            if (at >= 0) {
+                unmatched.deleteCharAt(at);
+            }
+        }
+        return other.length() - one.length() + 2 * unmatched.length();
+    }
+}

@@ -1,0 +1,94 @@
+package io.kadmos.cli.common;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+import io.kadmos.client.internal.Environment;
+import io.kadmos.client.internal.Exchanges;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.OptionNames;
+import io.kadmos.client.internal.Tls;
+import io.kadmos.client.internal.TlsFiles;
+import io.kadmos.client.internal.TokenFile;
+
+/** The options of every command that sends requests. An option takes precedence over its environment variable. */
+public final class ClientOptions {
+
+    public static final OptionNames NAMES = new OptionNames("--url", "--token-file or KADMOS_TOKEN",
+            "--ca-file and --cert-file");
+
+    private static final int DEFAULT_RETRY_SECONDS = 30;
+
+    @Option(names = "--url", paramLabel = "URLS", description = "Nodes to try in order, separated by commas. Default:"
+            + " KADMOS_URL, or " + Environment.DEFAULT_URL + ".")
+    @Nullable String urls;
+
+    @Option(names = "--token-file", paramLabel = "FILE",
+            description = "A file that contains the token. Default: the token in KADMOS_TOKEN.")
+    @Nullable Path tokenFile;
+
+    @Option(names = "--ca-file", paramLabel = "FILE",
+            description = "PEM certificates to trust instead of the system's. Default: KADMOS_CA_FILE.")
+    @Nullable Path caFile;
+
+    @Option(names = "--cert-file", paramLabel = "FILE",
+            description = "A PEM client certificate. Default: KADMOS_CERT_FILE.")
+    @Nullable Path certFile;
+
+    @Option(names = "--key-file", paramLabel = "FILE",
+            description = "The certificate's unencrypted PEM private key. Default: KADMOS_KEY_FILE.")
+    @Nullable Path keyFile;
+
+    @Option(names = "--retry-for", paramLabel = "SECONDS",
+            description = "How long to retry after a temporary failure, at most 600. Default: 30, but not at all if"
+                    + " every node refuses the first connection.")
+    @Nullable Integer retryFor;
+
+    @Option(names = "--json", description = "Print the result as JSON, one object per line.")
+    public boolean isJson;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
+    boolean wantsHelp;
+
+    /** The client for these options. @throws Failure if an option is invalid */
+    public Nodes connect(Terminal terminal) {
+        int retrySeconds = retryFor == null ? DEFAULT_RETRY_SECONDS : retryFor;
+        // Nodes recognize the retry of a write for ten minutes.
+        if (retrySeconds < 0 || Duration.ofSeconds(retrySeconds).compareTo(Duration.ofMinutes(10)) > 0) {
+            throw Failure.usage("--retry-for must be between 0 and 600 seconds, not " + retrySeconds);
+        }
+        Environment environment = new Environment(terminal::variable, NAMES);
+        List<String> addresses = environment.urls(urls);
+        Tls tls = environment.tls(caFile, certFile, keyFile);
+        Exchanges exchanges = Tls.isUsedBy(addresses)
+                ? new Exchanges(new TlsFiles(tls, terminal::warn), tokens(environment), NAMES)
+                : new Exchanges(Tls.unused(), tokens(environment), NAMES);
+        terminal.atEnd(exchanges::close);
+        Nodes nodes = new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal::warn);
+        return retryFor == null ? nodes : nodes.retryingRefusals();
+    }
+
+    /** Whether a credential is read from standard input, which leaves nothing for another reader. */
+    public boolean consumesInput(Terminal terminal) {
+        Tls tls = new Environment(terminal::variable, NAMES).tls(caFile, certFile, keyFile);
+        return Stream.of(tokenFile, tls.caFile(), tls.certFile(), tls.keyFile())
+                .anyMatch(file -> file != null && terminal.isInput(file)
+                        && (file.startsWith("/dev/stdin") || !Files.isRegularFile(file)));
+    }
+
+    private Supplier<Optional<String>> tokens(Environment environment) {
+        if (tokenFile == null) {
+            Optional<String> token = environment.token();
+            return () -> token;
+        }
+        TokenFile file = new TokenFile(tokenFile);
+        return () -> Optional.of(file.get());
+    }
+}

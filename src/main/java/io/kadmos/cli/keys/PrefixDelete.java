@@ -1,0 +1,106 @@
+package io.kadmos.cli.keys;
+
+import java.io.BufferedReader;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Sizes;
+import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.KeyListing;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.format.Json;
+
+/** Deletes all keys with a prefix in batches, after a preview and a confirmation. */
+final class PrefixDelete {
+
+    private static final String LINES = "application/x-ndjson";
+    private static final int PREVIEW_KEYS = 10;
+
+    private final Nodes nodes;
+    private final Terminal terminal;
+    private final String prefix;
+    private final KeyBounds bounds;
+    private long keys;
+    private long bytes;
+    private long deleted;
+
+    PrefixDelete(Nodes nodes, Terminal terminal, String prefix, KeyBounds bounds) {
+        this.nodes = nodes;
+        this.terminal = terminal;
+        this.prefix = prefix;
+        this.bounds = bounds;
+    }
+
+    Json run(boolean isConfirmed, boolean isDryRun) {
+        requireReadable();
+        var range = new KeyListing.Range(prefix, bounds.after, bounds.before, null, Long.MAX_VALUE, false);
+        KeyListing.forEach(nodes, range, entry -> {
+            bytes += entry.number("bytes");
+            if (++keys <= PREVIEW_KEYS + 1) {
+                terminal.report(keys <= PREVIEW_KEYS ? "  " + entry.text("key") : "  ...");
+            }
+        });
+        terminal.report(keys + " keys with " + Sizes.format(bytes) + " begin with " + prefix
+                + (bounds.areSet() ? " and are within the bounds" : ""));
+        if (keys > 0 && !isDryRun) {
+            terminal.confirm("Delete them?", isConfirmed);
+            try {
+                deleteAll();
+            } catch (ClientFailure failure) {
+                throw new Failure("stopped after " + deleted + " of " + keys + " keys: " + failure.getMessage());
+            }
+        }
+        return new Json().put("prefix", prefix).put("keys", keys).put("bytes", bytes).put("deleted", deleted);
+    }
+
+    /** A listing omits the keys that the token may not read, and they would remain without any error. */
+    private void requireReadable() {
+        nodes.send(Request.ofKey("GET", prefix.endsWith(".") ? prefix + "-" : prefix).header("If-None-Match", "*"),
+                response -> (response.status() == 304 || response.status() == 404 ? response : response.successful())
+                        .status());
+    }
+
+    /** Applies the upper bound itself, because a node before version 0.6.0 ignores it. */
+    private void deleteAll() {
+        String after = bounds.after;
+        do {
+            Json page = nodes.send(new Request("GET", "/kv/").prefix(prefix).parameter("after", after),
+                    response -> response.jsonWith("keys"));
+            delete(page.list("keys", Json.class).stream().map(entry -> entry.text("key"))
+                    .filter(key -> !KeyListing.isPastBound(key, bounds.before)).toList());
+            terminal.progress(Math.min(1, (double) deleted / keys), deleted + " keys deleted");
+            after = page.has("next") ? page.text("next") : null;
+        } while (after != null && !KeyListing.isPastBound(after, bounds.before));
+    }
+
+    /** A key that fails in the batch gets a request of its own, with the usual retries and error message. */
+    private void delete(List<String> batch) {
+        if (batch.isEmpty()) {
+            return;
+        }
+        byte[] body = batch.stream().map(key -> new Json().put("delete", key) + "\n").collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
+        Set<String> remaining = new LinkedHashSet<>(batch);
+        nodes.send(new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body)).slow(),
+                response -> {
+                    BufferedReader results = response.lines(LINES);
+                    for (String key : batch) {
+                        String line = results.readLine();
+                        if (line != null && response.parse(line).number("status") == 204 && remaining.remove(key)) {
+                            deleted++;
+                        }
+                    }
+                    return true;
+                });
+        for (String key : remaining) {
+            nodes.send(Request.ofKey("DELETE", key), response -> response.confirmedBy("Kadmos-Replicas").status());
+            deleted++;
+        }
+    }
+}

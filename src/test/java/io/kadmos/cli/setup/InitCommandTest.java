@@ -1,0 +1,120 @@
+package io.kadmos.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.cli.Cli;
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Terminal;
+
+/** Tests what {@code kadmos init} refuses. {@code ProceduresIT} runs nodes with its files. */
+@Tag("long")
+final class InitCommandTest {
+
+    @TempDir
+    private Path directory;
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"host:8080", "../up", "a,dns:other", "::1", "1.2.3", "1.2.3.256", "under_score", "a A"})
+    void rejectsAnInvalidHostAndWritesNothing(String hosts) {
+        assertThat(run(directory.resolve("cluster"), hosts)).isEqualTo(Failure.USAGE);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void overwritesNothing() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "--add 192.0.2.100")).isEqualTo(Failure.FAILED);
+        assertThat(run(cluster, "192.0.2.100")).as("%s", errors).isZero();
+        String certificate = Files.readString(cluster.resolve("192.0.2.100/tls.pem"));
+
+        assertThat(Stream.of("192.0.2.100", "--add other 192.0.2.100", "--renew other", "--renew 192.0.2.100")
+                .map(arguments -> run(cluster, arguments))).containsExactly(1, 1, 1, 0);
+
+        assertThat(cluster.resolve("192.0.2.100/tls.pem")).hasContent(certificate);
+        assertThat(cluster.resolve("other")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a --extra-name lb:443", "a b c --zone x,y", "a --zone x\"", "a --data-dir relative",
+            "a --config-dir /${HOME}", "a --add --replace", "a --renew --zone x"})
+    void rejectsAnInvalidOptionAndWritesNothing(String arguments) {
+        assertThat(run(directory.resolve("cluster"), arguments)).isEqualTo(Failure.USAGE);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void replacesANodeWithItsZoneAndPathsButWithoutItsTokens() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "first --config-dir /home/me/etc")).isZero();
+        assertThat(run(cluster, "--add a --zone west --data-dir /home/me/data")).isZero();
+        Files.copy(cluster.resolve("first/tokens.yaml"), cluster.resolve("a/tokens.yaml"));
+        String certificate = Files.readString(cluster.resolve("a/tls.pem"));
+
+        assertThat(run(cluster, "--replace a")).as("%s", errors).isZero();
+
+        assertThat(cluster.resolve("a/tokens.yaml")).doesNotExist();
+        assertThat(cluster.resolve("a/tls.pem")).content().isNotEqualTo(certificate);
+        assertThat(cluster.resolve("a/application.yml")).content()
+                .contains("zone: \"west\"", "/home/me/etc/tokens.yaml", "data-dir: \"/home/me/data\"\n",
+                        "initial-members: \"\"")
+                .doesNotContain("/etc/kadmos");
+        assertThat(output).asString().doesNotContain("lacks");
+    }
+
+    @Test
+    void replacesANodeWithEditedSettingsAndNamesThoseThatItDoesNotCopy() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a")).isZero();
+        Path settings = cluster.resolve("a/application.yml");
+        String edited = Files.readString(settings).replace("data-dir: \"/var/lib/kadmos\"",
+                "dataDir: '/srv/a #1: \"b\"'")
+                + "kadmos.node.zone: west\nserver.ssl.client-auth: need\n";
+
+        Files.writeString(settings, edited + "password: [hidden");
+        assertThat(run(cluster, "--replace a")).isEqualTo(Failure.FAILED);
+        assertThat(errors).asString().contains("application.yml must be valid YAML").doesNotContain("hidden");
+
+        Files.writeString(settings, "\uFEFF" + edited.replace("\n", "\r\n"));
+        assertThat(run(cluster, "--replace a")).as("%s", errors).isZero();
+        assertThat(settings).content().contains("zone: \"west\"");
+        assertThat(SettingsFile.read(settings).get("kadmos.node.data-dir")).isEqualTo("/srv/a #1: \"b\"");
+        assertThat(output).asString().containsPattern("(?m)former settings.*: server.ssl.client-auth$");
+    }
+
+    @Test
+    void aSecondRenewalOnOneDayTakesTheNameOfTheFirstAndKeepsItsFile() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a")).isZero();
+        ClusterFiles files = new ClusterFiles(cluster, NodeLayout.DEFAULT, Map.of());
+        Path file = files.renew("a", LocalDate.EPOCH);
+        String first = Files.readString(file);
+
+        assertThat(files.renew("a", LocalDate.EPOCH)).isEqualTo(file).content().isNotEqualTo(first);
+
+        try (Stream<Path> all = Files.list(cluster.resolve("a"))) {
+            assertThat(all).anySatisfy(each -> assertThat(each).hasContent(first));
+        }
+    }
+
+    private int run(Path cluster, String arguments) {
+        return Cli.run(
+                Stream.concat(Stream.of("init", "--dir", cluster.toString()), Stream.of(arguments.split(" "))).toList(),
+                new Terminal(InputStream.nullInputStream(), output, errors, Map.of(), false));
+    }
+}
