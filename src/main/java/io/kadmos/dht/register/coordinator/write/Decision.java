@@ -28,6 +28,9 @@ sealed interface Decision {
     /** A disk is above its high watermark, and the mutation would set a value. */
     record Full() implements Decision {}
 
+    /** The mutation would start a TTL, but the gateway has lost its trusted time since the request arrived. */
+    record NoTrustedTime() implements Decision {}
+
     /** An earlier round may have applied the mutation, and the history may have dropped it. Never apply it again. */
     record Untraceable() implements Decision {}
 

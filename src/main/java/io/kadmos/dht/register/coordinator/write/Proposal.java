@@ -99,6 +99,9 @@ final class Proposal {
         /** The round proposed nothing, because a disk is above its high watermark. */
         record Full() implements Step {}
 
+        /** The round proposed nothing, because it cannot start a TTL (protocol.md R20). */
+        record NoTrustedTime() implements Step {}
+
         /** The newest record does not show whether the mutation was applied (protocol.md R12). */
         record Untraceable() implements Step {}
 
@@ -272,6 +275,7 @@ final class Proposal {
             case Decision.Resolution(var result) -> new Step.Done(result, votes.granted());
             case Decision.NeedsBody() -> new Step.NeedsBody();
             case Decision.Full() -> new Step.Full();
+            case Decision.NoTrustedTime() -> new Step.NoTrustedTime();
             case Decision.Untraceable() -> new Step.Untraceable();
             case Decision.FindIdempotencyRecord(var op) -> new Step.FindIdempotencyRecord(op);
             case Decision.CheckGuard(var guard) -> new Step.CheckGuard(guard);

@@ -326,6 +326,16 @@ class OperationTest {
         assertThat(expiryOf(Expiry.after(null), expiring)).isEqualTo(RecordHeader.NEVER);
     }
 
+    @Test
+    void onlyAnUpdateWithoutATtlIsProposedAfterTheTrustedTimeIsLost() {
+        Effect renewal = new Effect.Update(_ -> new Next.Value(body("a")), Duration.ofSeconds(60));
+        Write delayed = new Write(new Mutation(OP, Conditions.NONE, renewal), VERSION, Optional.of(NOW));
+        Promises promises = promises(held(record(1, "a")));
+        assertThat(delayed.decide(promises, BALLOT, TrustedTime.UNKNOWN)).isEqualTo(new Decision.NoTrustedTime());
+        assertThat(delayed.isSent()).isFalse();
+        assertThat(write(appending("b")).decide(promises, BALLOT, TrustedTime.UNKNOWN)).isInstanceOf(Propose.class);
+    }
+
     private static long expiryWithInitialTtl(ReplicaValue present) {
         return expiryOf(Expiry.KEPT, present);
     }
