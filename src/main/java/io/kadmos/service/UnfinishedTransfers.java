@@ -2,7 +2,6 @@ package io.kadmos.service;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.kadmos.access.Principal;
@@ -42,14 +41,19 @@ record UnfinishedTransfers(FolderService folders, Requester requester, FolderWal
 
     /** A folder with half of another unfinished move that is the destination, or is above or inside it. */
     Optional<String> overlappingMove() {
-        Predicate<FolderMarker> isOfOtherMove = marker -> marker.isOfMove()
-                && !marker.is(Role.MOVE_DESTINATION, transfer.source());
         return Stream.iterate(transfer.destination().text(), name -> !name.isEmpty(), UnfinishedTransfers::parent)
-                .filter(name -> state(name).filter(isOfOtherMove).isPresent()).findFirst()
+                .filter(this::isHalfOfOtherMove).findFirst()
                 .or(() -> walk
                         .find(transfer.destination(),
                                 entry -> stateOf(entry).filter(FolderMarker::isOfMove).isPresent())
                         .map(Found::name));
+    }
+
+    /** A move from the same source to a folder above the destination is another move. */
+    private boolean isHalfOfOtherMove(String folder) {
+        boolean isDestination = folder.equals(transfer.destination().text());
+        return state(folder).filter(FolderMarker::isOfMove)
+                .filter(marker -> !(isDestination && marker.is(Role.MOVE_DESTINATION, transfer.source()))).isPresent();
     }
 
     /** It reads as the node, because a token for a subfolder must not destroy the files of a move above it either. */

@@ -48,6 +48,21 @@ final class KnownFaultsIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"COPY", "MOVE"})
+    void noTransferAboveOrInsideAnIncompleteMoveLosesItsFiles(Kind kind) throws InterruptedException {
+        List<String> folders = List.of("a/", "a/s/", "a/s/s/", "b/", "b/s/", "b/s/s/", "c/");
+        for (String from : folders) {
+            for (String to : folders) {
+                assertThat(run(policy(Mode.PLAIN, 1_024), put("b/s/s/moved", 1), put("b/s/s/left", 2_000),
+                        put("a/x", 1), put("c/x", 1), new Step.Send(move("b/s/", "a/s/", false)),
+                        new Step.SetPolicies(PolicyFile.NONE),
+                        new Step.Send(new Request(kind, true, from, to, null, Options.NONE, false, List.of()))))
+                        .element(4).isEqualTo("MOVE 207");
+            }
+        }
+    }
+
     @Test
     void aValueUnderAHistoryThatHasLostAChunkCanBeReplacedAndDeleted() throws InterruptedException {
         assertThat(run(policy(Mode.HISTORY, 0), put("a/x", 1), put("a/x", LARGE), put("a/y", LARGE), put("a/z", LARGE),
