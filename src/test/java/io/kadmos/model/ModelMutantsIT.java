@@ -27,7 +27,7 @@ final class ModelMutantsIT {
     @CsvSource(delimiter = '|', textBlock = """
             service.value.FolderMarker#parse         | 3     | a value expires only as its writer or the present policy
             service.CopyService$Transfer#overwrites  | 3     | Overwrite: F replaces nothing
-            service.api.WriteOptions#ifUnchanged     | 193   | a move deletes only what it has copied
+            service.api.WriteOptions#ifUnchanged     | 249   | a move deletes only what it has copied
             dht.record.Marks#hasCacheExpiry          | 2     | a value expires only as its writer or the present policy
             service.policy.Policy#limitBytes         | 112   | locks stay within their allowance
             service.store.LargeValues#isMissingChunk | 36143 | a client that may write or delete a key can
@@ -35,12 +35,12 @@ final class ModelMutantsIT {
             service.policy.Policy$History#maxBytes   | 79    | a history shrinks to its size
             dht.register.Written#replicas            | 18    | only changes are logged as applied
             service.policy.TransactionReview#review  | 1     | a value expires only as its writer or the present policy
-            platform.MemoryDisk#snapshot             | 1     | a consistent backup has the keys of one moment
-            service.value.Lease#isOn                 | 60    | a lease ends with its lock
+            platform.MemoryDisk#snapshot             | 252   | a consistent backup has the keys of one moment
+            service.value.Lease#isOn                 | 66    | a lease ends with its lock
             service.api.WriteOptions#keepsExpiry     | 5     | a value expires only as its writer or the present policy
             service.api.Content#contentEncoding      | 0     | a value has the content type and encoding of its writer
             service.KeyValueService#readListed       | 0     | each listed value has an audit line
-            dht.register.transaction.Transaction$Comparison#holds | 1 | a guard holds exactly while its lease lasts
+            dht.register.transaction.Transaction$Comparison#holds | 36 | a guard holds exactly while its lease lasts
             """)
     void findsAMutant(String method, String seed, String rule, @TempDir Path classes) throws Exception {
         MutantLoader.write("io.kadmos." + method, Mutations.class, classes);
