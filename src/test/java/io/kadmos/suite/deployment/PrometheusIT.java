@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,9 +99,10 @@ final class PrometheusIT {
             work(cluster);
             reportsWhatIsPromised(cluster.node("alice").metrics());
             try (Prometheus prometheus = Prometheus.watching(directory.resolve("prometheus"), cluster.nodes())) {
-                knowsEveryMetric(prometheus);
+                eventually(() -> knowsEveryMetric(prometheus));
+                countsTheStoredKeys(prometheus);
                 fillsTheDashboard(prometheus, cluster);
-                rulesAreSilent(prometheus);
+                eventually(() -> rulesAreSilent(prometheus));
                 followsALoss(prometheus, cluster);
             }
         }
@@ -113,6 +115,12 @@ final class PrometheusIT {
                 .satisfies(result -> assertThat(result.status()).as(result.output()).isZero());
         assertThat(promtool.run("test", "rules", RULE_TESTS.toString(), BACKUP_RULE_TESTS.toString()))
                 .satisfies(result -> assertThat(result.status()).as(result.output()).isZero());
+    }
+
+    /** A scrape times out after one second, and the node's series are then absent until the next scrape succeeds. */
+    private static void eventually(ThrowingRunnable assertion) {
+        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(assertion);
     }
 
     /** Runs each kind of client operation. */
@@ -152,15 +160,30 @@ final class PrometheusIT {
             String series = each.getKey() + (isPlain ? "" : "_count");
             assertThat(prometheus.query("count by (instance) (" + series + ")")).as(series).hasSize(NAMES.size());
         }
+    }
+
+    private static void countsTheStoredKeys(Prometheus prometheus) throws IOException, InterruptedException {
         String reported = prometheus.await("sum(kadmos_storage_keys) == 177").toString();
         assertThat(reported).as("59 keys with three replicas each").contains("177");
-        assertThat(prometheus.query("sum(kadmos_storage_tombstones) == 3")).hasSize(1);
-        assertThat(prometheus.query("min(kadmos_storage_bytes) > 0")).hasSize(1);
+        assertThat(prometheus.await("sum(kadmos_storage_tombstones) == 3")).hasSize(1);
+        assertThat(prometheus.await("min(kadmos_storage_bytes) > 0")).hasSize(1);
     }
 
     private static void fillsTheDashboard(Prometheus prometheus, ProcessCluster cluster) throws Exception {
-        assertThat(cluster.node("alice").get("key-1").statusCode()).isEqualTo(200);
-        prometheus.await("sum(rate(kadmos_kv_operations_seconds_count[10s])) > 0");
+        eventually(() -> {
+            assertThat(cluster.node("alice").get("key-1").statusCode()).isEqualTo(200);
+            assertThat(prometheus.query("sum(rate(kadmos_kv_operations_seconds_count[10s])) > 0")).hasSize(1);
+            assertThat(EMPTY_WHEN_QUIET).containsAll(emptyPanels(prometheus));
+        });
+        assertThat(prometheus.await("kadmos_node_info{name=\"alice\",version=~\".+\"}")).hasSize(1);
+        awaitPanel(prometheus, "Keys", "== 59");
+        awaitPanel(prometheus, "Ready nodes", "== 1");
+        ProcessNode bob = cluster.node("bob");
+        await().atMost(Duration.ofMinutes(1)).until(() -> bob.send(bob.request("/kv/?limit=none")) == 400
+                && prometheus.query(query("HTTP responses", 0)).findValuesAsString("status").contains("400"));
+    }
+
+    private static List<String> emptyPanels(Prometheus prometheus) throws IOException, InterruptedException {
         List<String> empty = new ArrayList<>();
         for (JsonNode panel : new JsonMapper().readTree(Files.readString(DASHBOARD)).get("panels")) {
             boolean responded = false;
@@ -171,13 +194,7 @@ final class PrometheusIT {
                 empty.add(panel.get("title").asString());
             }
         }
-        assertThat(EMPTY_WHEN_QUIET).containsAll(empty);
-        assertThat(prometheus.query("kadmos_node_info{name=\"alice\",version=~\".+\"}")).hasSize(1);
-        awaitPanel(prometheus, "Keys", "== 59");
-        awaitPanel(prometheus, "Ready nodes", "== 1");
-        ProcessNode bob = cluster.node("bob");
-        await().atMost(Duration.ofMinutes(1)).until(() -> bob.send(bob.request("/kv/?limit=none")) == 400
-                && prometheus.query(query("HTTP responses", 0)).findValuesAsString("status").contains("400"));
+        return empty;
     }
 
     private static void awaitPanel(Prometheus prometheus, String title, String condition) throws Exception {
@@ -217,7 +234,7 @@ final class PrometheusIT {
         prometheus.await("count(kadmos_node_info) == 2");
         awaitPanel(prometheus, "Keys", "== 59");
         awaitPanel(prometheus, "Ready nodes", "== 2 / 3");
-        assertThat(prometheus.query("min(kadmos_slots_without_quorum{instance!=\"" + cluster.node("carol")
+        assertThat(prometheus.await("min(kadmos_slots_without_quorum{instance!=\"" + cluster.node("carol")
                 .managementAddress() + "\"} ) == 0")).hasSize(1);
         prometheus.await("ALERTS{alertname=\"KadmosSlotsUnderReplicated\", alertstate=\"pending\"}");
         prometheus.await("ALERTS{alertname=\"KadmosNodeSilent\", alertstate=\"pending\"}");
