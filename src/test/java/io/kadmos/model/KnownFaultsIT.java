@@ -63,6 +63,15 @@ final class KnownFaultsIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"COPY", "MOVE"})
+    void aTransferFromTheSourceOfAnIncompleteMoveIntoItsDestinationIsRefused(Kind kind) throws InterruptedException {
+        assertThat(run(policy(Mode.PLAIN, 1_024), put("b/s/s/moved", 1), put("b/s/s/left", 2_000), put("a/x", 1),
+                new Step.Send(move("b/s/", "a/s/", false)), new Step.SetPolicies(PolicyFile.NONE),
+                new Step.Send(new Request(kind, true, "b/s/", "a/s/s/", null, Options.NONE, false, List.of()))))
+                .containsSequence("MOVE 207", kind + " 409");
+    }
+
     @Test
     void aValueUnderAHistoryThatHasLostAChunkCanBeReplacedAndDeleted() throws InterruptedException {
         assertThat(run(policy(Mode.HISTORY, 0), put("a/x", 1), put("a/x", LARGE), put("a/y", LARGE), put("a/z", LARGE),
