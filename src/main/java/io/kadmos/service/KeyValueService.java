@@ -30,10 +30,10 @@ import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.IncomingBody;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.policy.PolicyEnforcer;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 import io.kadmos.service.value.Update;
 
@@ -75,9 +75,9 @@ public final class KeyValueService {
             if (small.filter(TerraformStates::isLock).isPresent()) {
                 states.requireNoState(requester, key);
             }
-            return write(new Write(requester, key, Write.Kind.PUT, options, small.isPresent()
-                    ? new Write.Put(new Body(content.contentType(), content.contentEncoding(), small.get()))
-                    : new Write.Upload(
+            return write(new ClientWrite(requester, key, ClientWrite.Kind.PUT, options, small.isPresent()
+                    ? new ClientWrite.Put(new Body(content.contentType(), content.contentEncoding(), small.get()))
+                    : new ClientWrite.Upload(
                             new Content(content.contentType(), content.contentEncoding(), content.length(), body))));
         }
     }
@@ -86,15 +86,16 @@ public final class KeyValueService {
     public Written update(Requester requester, Key key, Update update, boolean keepsExpiry, WriteOptions options)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key).write(
-                () -> write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.of(update),
-                        keepsExpiry ? options.withKeptExpiry() : options, new Write.Apply(update))));
+                () -> write(
+                        new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.of(update),
+                                keepsExpiry ? options.withKeptExpiry() : options, new ClientWrite.Apply(update))));
     }
 
     /** Deletes a key, which need not exist. */
     public Written delete(Requester requester, Key key, WriteOptions options) throws IOException {
         return new AuditedOperation(requester, Action.DELETE, key).write(() -> write(
-                new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options,
-                        new Write.Delete())));
+                new ClientWrite(requester.whileAllowed(Action.DELETE, key), key, ClientWrite.Kind.DELETE, options,
+                        new ClientWrite.Delete())));
     }
 
     /**
@@ -104,24 +105,25 @@ public final class KeyValueService {
      */
     Written mark(Requester requester, Action action, Key folder, @Nullable String type, WriteOptions options)
             throws IOException {
-        Write write = new Write(requester.whileAllowed(action, folder), folder, Write.Kind.MARKER, options,
-                type == null ? new Write.Delete() : new Write.Put(new Body(type, Bytes.EMPTY)));
+        ClientWrite write = new ClientWrite(requester.whileAllowed(action, folder), folder, ClientWrite.Kind.MARKER,
+                options,
+                type == null ? new ClientWrite.Delete() : new ClientWrite.Put(new Body(type, Bytes.EMPTY)));
         return new AuditedOperation(requester, action, folder, type == null ? "DELETE" : "PUT")
                 .write(() -> write(write));
     }
 
-    private Written write(Write write) throws IOException {
+    private Written write(ClientWrite write) throws IOException {
         return results.written(policies.write(write), write.options().idempotencyKey().isPresent());
     }
 
     /** Starts a put, or without a value a delete, when {@code turn} completes. Does not block. */
     public PendingOperation<Written> beginWrite(Requester requester, Key key, @Nullable Body value,
             WriteOptions options, CompletableFuture<?> turn) {
-        Write write = value == null
-                ? new Write(requester.whileAllowed(Action.DELETE, key), key, Write.Kind.DELETE, options,
-                        new Write.Delete())
-                : new Write(requester.whileAllowed(Action.PUT, key), key, Write.Kind.PUT, options,
-                        new Write.Put(value));
+        ClientWrite write = value == null
+                ? new ClientWrite(requester.whileAllowed(Action.DELETE, key), key, ClientWrite.Kind.DELETE, options,
+                        new ClientWrite.Delete())
+                : new ClientWrite(requester.whileAllowed(Action.PUT, key), key, ClientWrite.Kind.PUT, options,
+                        new ClientWrite.Put(value));
         return new AuditedOperation(requester, value == null ? Action.DELETE : Action.PUT, key)
                 .beginWrite(turn, () -> policies.begin(write)
                         .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent())));

@@ -27,11 +27,11 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Results;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Lease;
 
 /**
@@ -112,9 +112,9 @@ public final class LeaseService {
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
             WriteOutcome outcome = store
-                    .write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RENEW,
+                    .write(new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.RENEW,
                             new WriteOptions(conditions, Optional.empty(), timeToLive),
-                            new Write.Apply(new Renew(lease))));
+                            new ClientWrite.Apply(new Renew(lease))));
             if (outcome instanceof Refused) {
                 throw lost();
             }
@@ -125,8 +125,9 @@ public final class LeaseService {
     /** Deletes the lock. @throws Problem if the lease has ended in any other way than by such a release */
     public Written release(Requester requester, Key key, Lease lease, Conditions conditions) throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "UNLOCK").write(() -> {
-            Write delete = new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.RELEASE,
-                    new WriteOptions(conditions, Optional.of(lease.text()), null), new Write.Delete());
+            ClientWrite delete = new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key,
+                    ClientWrite.Kind.RELEASE,
+                    new WriteOptions(conditions, Optional.of(lease.text()), null), new ClientWrite.Delete());
             // The end of the lease takes precedence over the client's conditions, so each read evaluates both.
             return results.written(releases.run(delete.requester(), key, Conditions.NONE,
                     found -> release(delete, found.filter(value -> lease.isOn(value.body())))), true);
@@ -137,7 +138,7 @@ public final class LeaseService {
      * The lease serves as the idempotency key. The delete is sent even if the lease has ended or a condition is false,
      * because only a write recognizes a retry.
      */
-    private ReadThenWrite.Step release(Write delete, Optional<Read.Value> held) {
+    private ReadThenWrite.Step release(ClientWrite delete, Optional<Read.Value> held) {
         if (held.isPresent() && delete.options().conditions().hold(held.map(Read.Value::version))) {
             return unchanged -> store.write(delete.with(unchanged));
         }

@@ -34,11 +34,11 @@ import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.policy.PolicyEnforcer;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Results;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Lease;
 import io.kadmos.service.value.LiteralJson;
 import io.kadmos.service.value.Representation;
@@ -122,8 +122,9 @@ public final class LockService {
      */
     public boolean mayBeRetry(Requester requester, Key key, WriteOptions options) {
         WriteOutcome earlier = store
-                .earlierOutcome(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK, options,
-                        new Write.Delete()));
+                .earlierOutcome(
+                        new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.LOCK, options,
+                                new ClientWrite.Delete()));
         if (earlier instanceof NotApplied(var cause)) {
             throw Outcomes.notApplied(cause);
         }
@@ -147,8 +148,8 @@ public final class LockService {
         requester.principal().require(Action.UPDATE, key);
         Acquire acquisition = new Acquire(holder, marks);
         WriteOutcome outcome = policies
-                .write(new Write(requester.whileAllowed(Action.UPDATE, key), key, Write.Kind.LOCK,
-                        options, new Write.Apply(acquisition)));
+                .write(new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.LOCK,
+                        options, new ClientWrite.Apply(acquisition)));
         if (outcome instanceof Written written) {
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
         }
@@ -204,7 +205,8 @@ public final class LockService {
 
     private ReadThenWrite.Step delete(Requester requester, Key key, WriteOptions options) {
         return unchanged -> policies
-                .write(new Write(requester, key, Write.Kind.UNLOCK, options.with(unchanged), new Write.Delete()));
+                .write(new ClientWrite(requester, key, ClientWrite.Kind.UNLOCK, options.with(unchanged),
+                        new ClientWrite.Delete()));
     }
 
     private Reserved<Result> reserve(Requester requester, Result result) throws IOException {

@@ -39,8 +39,8 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 
 /**
@@ -226,11 +226,11 @@ final class WriteRulesIT {
         }
         byte[] bytes = present.text.getBytes(StandardCharsets.US_ASCII);
         String type = "a/old" + present.marks;
-        assertThat(store.write(new Write(Requester.NODE, key, Write.Kind.PUT,
+        assertThat(store.write(new ClientWrite(Requester.NODE, key, ClientWrite.Kind.PUT,
                 WriteOptions.NONE.withTimeToLive(present.hours == 0 ? null : Duration.ofHours(present.hours)),
                 bytes.length > Body.MAX_VALUE_BYTES
-                        ? new Write.Upload(new Content(type, "br", bytes.length, new ByteArrayInputStream(bytes)))
-                        : new Write.Put(new Body(type, "br", Bytes.wrap(bytes))))))
+                        ? new ClientWrite.Upload(new Content(type, "br", bytes.length, new ByteArrayInputStream(bytes)))
+                        : new ClientWrite.Put(new Body(type, "br", Bytes.wrap(bytes))))))
                 .isInstanceOf(Written.class);
     }
 

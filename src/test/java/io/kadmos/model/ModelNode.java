@@ -56,9 +56,9 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
 import io.kadmos.http.tomcat.RequestListener;
+import io.kadmos.service.document.AccessInForce;
 import io.kadmos.service.policy.Policies;
 import io.kadmos.service.policy.PolicyEnforcer;
-import io.kadmos.service.stored.AccessInForce;
 import io.kadmos.service.value.Representation;
 
 /**

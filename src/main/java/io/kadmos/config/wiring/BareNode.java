@@ -23,7 +23,7 @@ import io.kadmos.lifecycle.FatalDisk;
 import io.kadmos.lifecycle.NodeLifecycle;
 import io.kadmos.platform.net.UdpTransport;
 import io.kadmos.platform.net.VertxEventLoop;
-import io.kadmos.service.stored.AccessInForce;
+import io.kadmos.service.document.AccessInForce;
 
 /**
  * A node without a gateway, metrics or a Spring context, and with the smallest memory budgets, so that one process can

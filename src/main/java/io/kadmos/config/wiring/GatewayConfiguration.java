@@ -47,6 +47,7 @@ import io.kadmos.service.KeyValueService;
 import io.kadmos.service.LockTickets;
 import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.Backups;
+import io.kadmos.service.document.AccessEditor;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.ChunkBudget;
 import io.kadmos.service.limits.GatewaySettings;
@@ -55,7 +56,6 @@ import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.NodeCalls;
-import io.kadmos.service.stored.AccessEditor;
 
 /** Wires the parts of the gateway that need the node and its settings. */
 @Configuration(proxyBeanMethods = false)

@@ -21,8 +21,8 @@ import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.message.Response.View;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.http.admin.ReloadedFiles;
+import io.kadmos.service.document.AccessInForce;
 import io.kadmos.service.policy.Policies;
-import io.kadmos.service.stored.AccessInForce;
 
 /** The state of the files that this node reloads, and of the certificate of its HTTP port. */
 @Component

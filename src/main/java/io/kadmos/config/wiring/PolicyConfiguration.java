@@ -17,12 +17,12 @@ import io.kadmos.config.settings.Reloaded;
 import io.kadmos.config.settings.SettingFiles;
 import io.kadmos.dht.node.Node;
 import io.kadmos.observability.PrefixMeters;
+import io.kadmos.service.document.AccessInForce;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.policy.Policies;
 import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;
-import io.kadmos.service.stored.AccessInForce;
 
 /** Wires the prefix policies and the stored tokens, and reloads the policies file when it changes. */
 @Configuration(proxyBeanMethods = false)

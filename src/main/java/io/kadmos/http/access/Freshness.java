@@ -12,7 +12,7 @@ import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.Routes;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.stored.AccessGate;
+import io.kadmos.service.document.AccessGate;
 
 /**
  * Decides which requests wait while this node's copy of the stored tokens and policies is not fresh (protocol.md D3).

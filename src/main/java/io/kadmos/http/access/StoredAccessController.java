@@ -22,10 +22,10 @@ import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.document.PolicyService;
+import io.kadmos.service.document.TokenService;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
-import io.kadmos.service.stored.PolicyService;
-import io.kadmos.service.stored.TokenService;
 import io.kadmos.service.value.JsonInput;
 
 /** {@code /cluster/tokens} and {@code /cluster/policies}: what the cluster stores for all nodes. */

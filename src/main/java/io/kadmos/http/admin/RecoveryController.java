@@ -27,9 +27,9 @@ import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.ClusterService;
+import io.kadmos.service.document.AccessEditor;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
-import io.kadmos.service.stored.AccessEditor;
 
 /**
  * Handles permanently lost disks. {@code POST /cluster/recover} is the last resort after slots have lost their quorum;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.RecoveryOutcome;
-import io.kadmos.service.stored.AccessEditor;
+import io.kadmos.service.document.AccessEditor;
 
 /**
  * The JSON of {@code POST /cluster/recover} and {@code POST /cluster/nodes/{id}/give-up}.

@@ -28,13 +28,13 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.ValueSink;
 import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.document.AccessEditor;
 import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
 import io.kadmos.service.store.RetryPolicy;
-import io.kadmos.service.stored.AccessEditor;
 
 /**
  * Backs the cluster up and restores it. A node runs one export and one import at a time, and refuses a second with a

@@ -9,8 +9,8 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.CacheShare;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
-import io.kadmos.service.store.Write;
 
 /** Keeps the values of a cache out of the cache reserve (protocol.md P3). Thread-safe. */
 record CacheWrites(KeyOperations store, CacheShare memory) {
@@ -19,9 +19,9 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
     static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(200);
 
-    WriteOutcome write(Write write) throws IOException {
+    WriteOutcome write(ClientWrite write) throws IOException {
         awaitSpace(write.requester(), MAX_WAIT);
-        if (!(write.change() instanceof Write.Upload(var content))) {
+        if (!(write.change() instanceof ClientWrite.Upload(var content))) {
             return store.write(write);
         }
         try (var _ = memory.admitStream()) {

@@ -6,7 +6,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.store.Write;
+import io.kadmos.service.store.ClientWrite;
 
 /** An update whose result a policy may change or refuse. The check runs on the event loop, so it must be pure. */
 record CheckedUpdate(Mutation.Function update, Check check) implements Mutation.Function {
@@ -21,8 +21,8 @@ record CheckedUpdate(Mutation.Function update, Check check) implements Mutation.
 
     record Violation(Problem problem) implements Refused.Reason {}
 
-    static Write.Apply of(Mutation.Function update, Check check) {
-        return new Write.Apply(new CheckedUpdate(update, check));
+    static ClientWrite.Apply of(Mutation.Function update, Check check) {
+        return new ClientWrite.Apply(new CheckedUpdate(update, check));
     }
 
     @Override

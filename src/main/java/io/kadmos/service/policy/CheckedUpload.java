@@ -6,7 +6,7 @@ import java.io.InputStream;
 import io.kadmos.dht.record.Body;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.limits.BulkInputStream;
-import io.kadmos.service.store.Write;
+import io.kadmos.service.store.ClientWrite;
 
 /** An upload whose length so far is passed to a check after each chunk and at its end. The check may wait or throw. */
 final class CheckedUpload extends BulkInputStream {
@@ -27,8 +27,8 @@ final class CheckedUpload extends BulkInputStream {
         this.check = check;
     }
 
-    static Write.Upload of(Content content, Check check) {
-        return new Write.Upload(new Content(content.contentType(), content.contentEncoding(), content.length(),
+    static ClientWrite.Upload of(Content content, Check check) {
+        return new ClientWrite.Upload(new Content(content.contentType(), content.contentEncoding(), content.length(),
                 new CheckedUpload(content.bytes(), check)));
     }
 

@@ -8,7 +8,7 @@ import io.kadmos.service.api.Content;
 import io.kadmos.service.policy.WriteRules.NewBytes;
 import io.kadmos.service.policy.WriteRules.Present;
 import io.kadmos.service.policy.WriteRules.Store;
-import io.kadmos.service.store.Write;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.value.Representation;
 
 /** Gives a single write the marks and the expiry that its {@link WriteRules} decide. Stateless. */
@@ -17,27 +17,27 @@ final class DecidedWrites {
     private DecidedWrites() {}
 
     /** Decides a put before it is sent. @throws io.kadmos.problem.Problem if it is refused */
-    static Write put(WriteRules rules, Write write, @Nullable Present present) {
+    static ClientWrite put(WriteRules rules, ClientWrite write, @Nullable Present present) {
         Store store = rules.decideStore(requestedMarks(write), present);
         return write.with(write.options().with(store.expiry())).with(switch (write.change()) {
-            case Write.Put(var body) -> new Write.Put(Representation.marked(body, store.marks()));
-            case Write.Upload(Content(_, var encoding, long length, var bytes)) ->
-                new Write.Upload(new Content(store.marks().stored(), encoding, length, bytes));
-            case Write.Apply _, Write.Delete _ -> throw notAPut();
+            case ClientWrite.Put(var body) -> new ClientWrite.Put(Representation.marked(body, store.marks()));
+            case ClientWrite.Upload(Content(_, var encoding, long length, var bytes)) ->
+                new ClientWrite.Upload(new Content(store.marks().stored(), encoding, length, bytes));
+            case ClientWrite.Apply _, ClientWrite.Delete _ -> throw notAPut();
         });
     }
 
     /** The marks that a put asks for. */
-    static Marks requestedMarks(Write write) {
+    static Marks requestedMarks(ClientWrite write) {
         return Marks.parse(switch (write.change()) {
-            case Write.Put(var body) -> body.contentType();
-            case Write.Upload(var content) -> content.contentType();
-            case Write.Apply _, Write.Delete _ -> throw notAPut();
+            case ClientWrite.Put(var body) -> body.contentType();
+            case ClientWrite.Upload(var content) -> content.contentType();
+            case ClientWrite.Apply _, ClientWrite.Delete _ -> throw notAPut();
         });
     }
 
     /** An update that is decided in each of its rounds, so that it needs no read. */
-    static Write update(WriteRules rules, Write write, Mutation.Function function) {
+    static ClientWrite update(WriteRules rules, ClientWrite write, Mutation.Function function) {
         return write.with(write.options().withTimeToLive(rules.ttlOfNewValue()))
                 .with(CheckedUpdate.of(function, (present, next) -> {
                     Representation after = Representation.of(next.body());

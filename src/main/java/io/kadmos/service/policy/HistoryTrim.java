@@ -31,8 +31,8 @@ import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
-import io.kadmos.service.store.Write;
 
 /**
  * Shrinks a history once, to 90% of its size. Deleting the oldest copy of the largest key again and again would cut all
@@ -197,8 +197,8 @@ final class HistoryTrim {
     }
 
     private WriteOutcome delete(Found copy) {
-        return store.begin(new Write(Requester.NODE, copy.key(), Write.Kind.DELETE, WriteOptions.NONE,
-                new Write.Delete()))
+        return store.begin(new ClientWrite(Requester.NODE, copy.key(), ClientWrite.Kind.DELETE, WriteOptions.NONE,
+                new ClientWrite.Delete()))
                 .await();
     }
 

@@ -22,8 +22,8 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
-import io.kadmos.service.store.Write;
 
 /**
  * Limits the locks for which a prefix has no space: all locks in a cache, which never evicts them, and those that do
@@ -46,8 +46,8 @@ final class LockAllowance {
     }
 
     /** Applies a LOCK under a cache or a quota. */
-    WriteOutcome acquire(Policy policy, Write write) throws IOException {
-        Mutation.Function acquisition = ((Write.Apply) write.change()).function();
+    WriteOutcome acquire(Policy policy, ClientWrite write) throws IOException {
+        Mutation.Function acquisition = ((ClientWrite.Apply) write.change()).function();
         Body lock = ((Mutation.Next.Value) acquisition.apply(null)).body();
         if (!policy.isCache()) {
             try {
@@ -79,7 +79,8 @@ final class LockAllowance {
     }
 
     /** A renewal and a request for a lock that another client holds need no space. */
-    private WriteOutcome withoutGrowth(Policy policy, Write write, Mutation.Function acquisition) throws IOException {
+    private WriteOutcome withoutGrowth(Policy policy, ClientWrite write, Mutation.Function acquisition)
+            throws IOException {
         long used = quotas.used(policy);
         return store.write(write.with(CheckedUpdate.of(acquisition, (present, next) -> {
             if (present == null) {

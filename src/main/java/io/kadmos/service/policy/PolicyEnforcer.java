@@ -37,15 +37,15 @@ import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.policy.WriteRules.NewBytes;
 import io.kadmos.service.policy.WriteRules.Present;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.ReadThenWrite;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 
 /**
  * Applies the prefix policies, as {@link WriteRules} decides them. The services pass the reads and writes of clients
- * through it, so no front end can bypass a policy; {@link Write.Kind} names the exceptions. Thread-safe.
+ * through it, so no front end can bypass a policy; {@link ClientWrite.Kind} names the exceptions. Thread-safe.
  */
 @Component
 public final class PolicyEnforcer {
@@ -114,14 +114,14 @@ public final class PolicyEnforcer {
     }
 
     /** Applies a write once. @throws Problem if a policy forbids it */
-    public WriteOutcome write(Write write) throws IOException {
+    public WriteOutcome write(ClientWrite write) throws IOException {
         Policy policy = policies.of(write.key());
         return countingRejections(policy, () -> enforce(policy, whileInForce(policy, write)));
     }
 
     /** The policy of an upload is applied before its first byte, and may have been replaced by its last. */
-    private Write whileInForce(@Nullable Policy policy, Write write) {
-        if (!(write.change() instanceof Write.Upload(var content))) {
+    private ClientWrite whileInForce(@Nullable Policy policy, ClientWrite write) {
+        if (!(write.change() instanceof ClientWrite.Upload(var content))) {
             return write;
         }
         return write.with(CheckedUpload.of(content, (_, isComplete) -> {
@@ -151,9 +151,9 @@ public final class PolicyEnforcer {
         return new TransactionReview(this, store, caches, quotas, history, maxInFlight, requester, transaction);
     }
 
-    private WriteOutcome enforce(@Nullable Policy policy, Write write) throws IOException {
+    private WriteOutcome enforce(@Nullable Policy policy, ClientWrite write) throws IOException {
         WriteRules rules = WriteRules.of(policy, write);
-        if (rules.keepsExpiry() && write.change() instanceof Write.Upload(var content)) {
+        if (rules.keepsExpiry() && write.change() instanceof ClientWrite.Upload(var content)) {
             return uploadKeepingExpiry(rules, write, content);
         }
         rules.requireAllowed();
@@ -161,11 +161,11 @@ public final class PolicyEnforcer {
             return writeOnce.write(policy, rules, write);
         }
         WriteOutcome outcome = pass(rules, switch (write.change()) {
-            case Write.Put(var body) when rules.keepsExpiry() ->
+            case ClientWrite.Put(var body) when rules.keepsExpiry() ->
                 DecidedWrites.update(rules, write, _ -> new Mutation.Next.Value(body));
-            case Write.Put _, Write.Upload _ -> DecidedWrites.put(rules, write, null);
-            case Write.Apply(var function) -> DecidedWrites.update(rules, write, function);
-            case Write.Delete() -> write;
+            case ClientWrite.Put _, ClientWrite.Upload _ -> DecidedWrites.put(rules, write, null);
+            case ClientWrite.Apply(var function) -> DecidedWrites.update(rules, write, function);
+            case ClientWrite.Delete() -> write;
         });
         if (outcome instanceof Refused(CheckedUpdate.Violation(var problem))) {
             throw problem;
@@ -174,7 +174,7 @@ public final class PolicyEnforcer {
     }
 
     /** The marks of an upload are fixed before its commit, so it requires the key to be unchanged meanwhile. */
-    private WriteOutcome uploadKeepingExpiry(WriteRules rules, Write write, Content content) throws IOException {
+    private WriteOutcome uploadKeepingExpiry(WriteRules rules, ClientWrite write, Content content) throws IOException {
         WriteOutcome earlier = store.earlierOutcome(write);
         if (earlier != null) {
             content.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
@@ -183,7 +183,7 @@ public final class PolicyEnforcer {
         rules.requireAllowed();
         Conditions conditions = write.options().conditions();
         return new ReadThenWrite(store, 1).run(write.requester(), write.key(), conditions, found -> {
-            Write decided = found.filter(value -> conditions.hold(Optional.of(value.version())))
+            ClientWrite decided = found.filter(value -> conditions.hold(Optional.of(value.version())))
                     .map(value -> new Present(Representation.of(value.body()).marks(), value.version(), NewBytes.OTHER))
                     .map(present -> DecidedWrites.put(rules, write, present)).orElse(write);
             return unchanged -> pass(rules, decided.with(unchanged));
@@ -191,7 +191,7 @@ public final class PolicyEnforcer {
     }
 
     /** Sends a decided write through its gate to the store. */
-    private WriteOutcome pass(WriteRules rules, Write write) throws IOException {
+    private WriteOutcome pass(WriteRules rules, ClientWrite write) throws IOException {
         Policy policy = rules.policy();
         return policy == null ? store.write(write) : switch (rules.gate()) {
             case NONE -> store.write(write);
@@ -203,14 +203,14 @@ public final class PolicyEnforcer {
     }
 
     /** Starts a write. A policy or a kept expiry takes several steps, so such a write gets a thread. */
-    public PendingOperation<WriteOutcome> begin(Write write) {
+    public PendingOperation<WriteOutcome> begin(ClientWrite write) {
         if (policies.of(write.key()) == null && !write.options().keepsExpiry()) {
             return store.begin(write);
         }
         Requester detached = write.requester().detached(write.requester().trace());
         CompletableFuture<WriteOutcome> result = CompletableFuture.supplyAsync(() -> {
             try {
-                return write(new Write(detached, write.key(), write.kind(), write.options(), write.change()));
+                return write(new ClientWrite(detached, write.key(), write.kind(), write.options(), write.change()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

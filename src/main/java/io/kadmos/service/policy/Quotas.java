@@ -17,9 +17,9 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.NodeCalls;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 
 /**
@@ -41,20 +41,20 @@ final class Quotas {
         this.store = store;
     }
 
-    WriteOutcome write(Policy policy, Write write) throws IOException {
+    WriteOutcome write(Policy policy, ClientWrite write) throws IOException {
         if (policy.quotaBytes() == 0) {
             return store.write(write);
         }
         return switch (write.change()) {
-            case Write.Put(var body) -> write(policy, write, body.value().length());
-            case Write.Upload(var content) -> {
+            case ClientWrite.Put(var body) -> write(policy, write, body.value().length());
+            case ClientWrite.Upload(var content) -> {
                 try (Claim claim = claimOf(policy, write)) {
                     CheckedUpload.Check check = (length, isComplete) -> claim.check(growth(write, length), isComplete);
                     check.accept(Math.max(0, content.length()), false);
                     yield store.write(write.with(CheckedUpload.of(content, check)));
                 }
             }
-            case Write.Apply(var update) -> {
+            case ClientWrite.Apply(var update) -> {
                 long used = used(policy);
                 yield store.write(write.with(CheckedUpdate.of(update, (present, next) -> {
                     long growth = size(write.key(), next.body()) - size(write.key(), present);
@@ -62,12 +62,12 @@ final class Quotas {
                     return next;
                 })));
             }
-            case Write.Delete _ -> store.write(write);
+            case ClientWrite.Delete _ -> store.write(write);
         };
     }
 
     /** Applies a write that stores a value of a known length. */
-    WriteOutcome write(Policy policy, Write write, long length) throws IOException {
+    WriteOutcome write(Policy policy, ClientWrite write, long length) throws IOException {
         try (Claim claim = claimOf(policy, write)) {
             claim.check(growth(write, length), true);
             return store.write(write);
@@ -83,19 +83,19 @@ final class Quotas {
         return claim::close;
     }
 
-    private Claim claimOf(Policy policy, Write write) {
+    private Claim claimOf(Policy policy, ClientWrite write) {
         Key source = write.options().movedFrom();
         boolean isMoveWithin = source != null && source.text().startsWith(policy.prefix());
         return new Claim(policy, policy.quotaBytes() * (isMoveWithin ? QUOTAS_FOR_MOVES : 1));
     }
 
     /** The replaced value is read only if the new value does not fit beside it, or has had to wait. */
-    private Growth growth(Write write, long length) {
+    private Growth growth(ClientWrite write, long length) {
         long bytes = PrefixUsage.bytesOf(write.key(), length);
         return (free, hasWaited) -> bytes <= free && !hasWaited ? bytes : bytes - replacedBytes(write);
     }
 
-    private long replacedBytes(Write write) {
+    private long replacedBytes(ClientWrite write) {
         try (var found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE)) {
             return size(write.key(), found.get().map(Read.Value::body).orElse(null));
         }

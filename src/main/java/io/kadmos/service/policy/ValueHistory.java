@@ -38,9 +38,9 @@ import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 
 /** Runs an {@link ArchivingWrite} on the thread of a request. Archived values are ordinary keys. Thread-safe. */
@@ -53,14 +53,14 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
     private static final int NAME_BYTES = name(new Version(0, 0)).length();
     private static final Pattern ENDS_WITH_HASH = Pattern.compile("~[0-9a-f]{40}/$");
 
-    WriteOutcome write(Policy policy, Write write) throws IOException {
+    WriteOutcome write(Policy policy, ClientWrite write) throws IOException {
         Steps steps = new Steps(policy, write);
-        if (!(write.change() instanceof Write.Delete)) {
+        if (!(write.change() instanceof ClientWrite.Delete)) {
             requireShortKey(policy, write.key());
         }
         WriteOutcome earlier = store.earlierOutcome(write);
         if (earlier != null) {
-            if (write.change() instanceof Write.Upload(var content)) {
+            if (write.change() instanceof ClientWrite.Upload(var content)) {
                 content.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
             }
             return earlier;
@@ -68,7 +68,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         List<WriteOutcome> outcome = new ArrayList<>(1);
         try (steps) {
             new ArchivingWrite(steps, write.options().conditions(), outcome::add)
-                    .start(write.change() instanceof Write.Upload ? 1 : MAX_ATTEMPTS);
+                    .start(write.change() instanceof ClientWrite.Upload ? 1 : MAX_ATTEMPTS);
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         }
@@ -92,7 +92,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
     /** Copies the value of a key that a transaction holds. It must not be large. @throws Problem if that fails */
     void save(Policy policy, Requester requester, Key key) {
         try (Steps steps = new Steps(policy,
-                new Write(requester, key, Write.Kind.PUT, WriteOptions.NONE, new Write.Delete()));
+                new ClientWrite(requester, key, ClientWrite.Kind.PUT, WriteOptions.NONE, new ClientWrite.Delete()));
                 var found = store.readLocked(requester, key)) {
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
                 if (!(outcome instanceof Written)) {
@@ -146,10 +146,10 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
         private final String folder;
         private final Duration keep;
-        private final Write write;
+        private final ClientWrite write;
         private Reserved<Optional<Read.Value>> found = new Reserved<>(Optional.empty(), () -> {});
 
-        Steps(Policy policy, Write write) {
+        Steps(Policy policy, ClientWrite write) {
             this.folder = folder(policy, write.key());
             this.keep = Objects.requireNonNull(policy.history()).keep();
             this.write = write;
@@ -177,10 +177,11 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
             Representation of = Representation.of(value.body());
             String type = of.marks().asPlain().stored();
             try (InputStream bytes = large.open(write.requester(), value.body())) {
-                return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), Write.Kind.PUT,
+                return store.write(new ClientWrite(write.requester(), Key.of(folder + name(value.version())),
+                        ClientWrite.Kind.PUT,
                         WriteOptions.NONE.withTimeToLive(timeToLive), Manifest.isIn(value.body())
-                                ? new Write.Upload(new Content(type, of.contentEncoding(), -1, bytes))
-                                : new Write.Put(new Body(type, of.contentEncoding(), value.body().value()))));
+                                ? new ClientWrite.Upload(new Content(type, of.contentEncoding(), -1, bytes))
+                                : new ClientWrite.Put(new Body(type, of.contentEncoding(), value.body().value()))));
             } catch (Problem problem) { // the client's key is unchanged, whatever became of the copy
                 if (LargeValues.isMissingChunk(problem)) {
                     return WriteOnce.unchanged(value);

@@ -21,11 +21,11 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.policy.WriteRules.NewBytes;
 import io.kadmos.service.policy.WriteRules.Present;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.ReadThenWrite;
-import io.kadmos.service.store.Write;
 import io.kadmos.service.value.Representation;
 
 /**
@@ -39,17 +39,19 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
     private static final NotApplied LOST_RACE = new NotApplied(NotApplied.Reason.OVERLOADED);
 
     /** Applies a put. */
-    WriteOutcome write(Policy policy, WriteRules rules, Write write) throws IOException {
+    WriteOutcome write(Policy policy, WriteRules rules, ClientWrite write) throws IOException {
         MessageDigest digest = OperationIds.sha256();
         Put put = switch (write.change()) {
-            case Write.Put(var body) -> new Put(policy, rules, write, body.value().length(),
+            case ClientWrite.Put(var body) -> new Put(policy, rules, write, body.value().length(),
                     new DigestInputStream(new ByteArrayInputStream(body.value().array()), digest));
-            case Write.Upload(Content(var type, var encoding, long length, var bytes)) -> {
+            case ClientWrite.Upload(Content(var type, var encoding, long length, var bytes)) -> {
                 DigestInputStream sent = new DigestInputStream(bytes, digest);
-                yield new Put(policy, rules, write.with(new Write.Upload(new Content(type, encoding, length, sent))),
+                yield new Put(policy, rules,
+                        write.with(new ClientWrite.Upload(new Content(type, encoding, length, sent))),
                         length, sent);
             }
-            case Write.Apply _, Write.Delete _ -> throw new IllegalArgumentException("the write must be a put");
+            case ClientWrite.Apply _, ClientWrite.Delete _ ->
+                throw new IllegalArgumentException("the write must be a put");
         };
         return new ReadThenWrite(store, ATTEMPTS).run(write.requester(), write.key(), write.options().conditions(),
                 found -> found.isPresent() ? put.compare(found.get()) : put::create);
@@ -60,13 +62,13 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
         private final Policy policy;
         private final WriteRules rules;
-        private final Write write;
+        private final ClientWrite write;
         /** Negative if it is unknown. */
         private final long length;
         private final DigestInputStream sent;
         private boolean isSent;
 
-        Put(Policy policy, WriteRules rules, Write write, long length, DigestInputStream sent) {
+        Put(Policy policy, WriteRules rules, ClientWrite write, long length, DigestInputStream sent) {
             this.policy = policy;
             this.rules = rules;
             this.write = write;
@@ -115,7 +117,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
         /** Only an update can store a manifest again. The digest has been used, so a lost race is final. */
         private WriteOutcome rewrite(WriteRules.Rewrite rewrite, Conditions unchanged) throws IOException {
             WriteOutcome outcome = store.write(write.with(write.options().with(unchanged).with(rewrite.expiry()))
-                    .with(new Write.Apply(present -> new Mutation.Next.Value(
+                    .with(new ClientWrite.Apply(present -> new Mutation.Next.Value(
                             Representation.marked(Objects.requireNonNull(present), rewrite.marks()),
                             rewrite.expiry()))));
             return outcome instanceof PreconditionFailed ? LOST_RACE : outcome;

@@ -10,7 +10,7 @@ import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.store.Write;
+import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.value.FolderMarker;
 
 /**
@@ -72,13 +72,13 @@ record WriteRules(@Nullable Policy policy, Key key, Intent intent, @Nullable Dur
     /** Store the present bytes and encoding again. */
     record Rewrite(Marks marks, Expiry expiry) implements Decision {}
 
-    static WriteRules of(@Nullable Policy policy, Write write) {
+    static WriteRules of(@Nullable Policy policy, ClientWrite write) {
         Intent intent = switch (write.kind()) {
             case PUT -> Intent.PUT;
             case ADD, APPEND, TOUCH, MERGE_PATCH -> Intent.UPDATE;
             case LOCK -> Intent.LOCK;
             case DELETE, UNLOCK -> Intent.DELETE;
-            case MARKER -> write.change() instanceof Write.Put(var marker)
+            case MARKER -> write.change() instanceof ClientWrite.Put(var marker)
                     ? FolderMarker.parse(marker.contentType()).map(WriteRules::intentOf).orElse(Intent.MARK)
                     : Intent.UNMARK;
             case RENEW, RELEASE -> throw new IllegalArgumentException("a lease must not depend on a policy");

@@ -66,16 +66,16 @@ public final class KeyOperations {
     }
 
     /** Applies a write once, and waits for its outcome. */
-    public WriteOutcome write(Write write) throws IOException {
+    public WriteOutcome write(ClientWrite write) throws IOException {
         return switch (write.change()) {
-            case Write.Put(var body) when body.value().length() > Admission.SMALL_BYTES ->
+            case ClientWrite.Put(var body) when body.value().length() > Admission.SMALL_BYTES ->
                 window.run(body.value().length(), () -> begin(write).await());
-            case Write.Upload(var content) -> upload(write, content);
-            case Write.Put _, Write.Apply _, Write.Delete _ -> writeSmall(write);
+            case ClientWrite.Upload(var content) -> upload(write, content);
+            case ClientWrite.Put _, ClientWrite.Apply _, ClientWrite.Delete _ -> writeSmall(write);
         };
     }
 
-    private WriteOutcome writeSmall(Write write) {
+    private WriteOutcome writeSmall(ClientWrite write) {
         long startNanos = System.nanoTime();
         WriteOutcome outcome = begin(write).await();
         large.memory().smallWriteEnded(startNanos);
@@ -83,11 +83,11 @@ public final class KeyOperations {
     }
 
     /** The outcome of a write if its idempotency key was already applied, or that is unknown; otherwise null. */
-    public @Nullable WriteOutcome earlierOutcome(Write write) {
+    public @Nullable WriteOutcome earlierOutcome(ClientWrite write) {
         if (write.options().idempotencyKey().isEmpty()) {
             return null;
         }
-        Write probe = write.change() instanceof Write.Apply ? write : write.with(new Write.Delete());
+        ClientWrite probe = write.change() instanceof ClientWrite.Apply ? write : write.with(new ClientWrite.Delete());
         WriteOutcome outcome = begin(probe.with(Conditions.NEVER)).await();
         return outcome instanceof PreconditionFailed ? null : outcome;
     }
@@ -102,15 +102,15 @@ public final class KeyOperations {
     }
 
     /** Starts a write of one record. @throws Problem if its client has lost the permission */
-    public PendingOperation<WriteOutcome> begin(Write write) {
+    public PendingOperation<WriteOutcome> begin(ClientWrite write) {
         Conditions conditions = write.options().resolveConditions();
         write.requester().permission().run();
         Duration timeToLive = write.options().timeToLive();
         Mutation mutation = new Mutation(operationIds.of(write), conditions, switch (write.change()) {
-            case Write.Put(var body) -> new Effect.Put(body, timeToLive);
-            case Write.Apply(var function) -> new Effect.Update(function, timeToLive);
-            case Write.Delete() -> new Effect.Delete();
-            case Write.Upload _ -> throw new IllegalArgumentException("an upload needs a thread");
+            case ClientWrite.Put(var body) -> new Effect.Put(body, timeToLive);
+            case ClientWrite.Apply(var function) -> new Effect.Update(function, timeToLive);
+            case ClientWrite.Delete() -> new Effect.Delete();
+            case ClientWrite.Upload _ -> throw new IllegalArgumentException("an upload needs a thread");
         });
         Timed timed = new Timed(write.requester());
         CompletableFuture<WriteOutcome> result = timed.admitted(call -> node.write(write.key(), mutation, call));
@@ -118,7 +118,7 @@ public final class KeyOperations {
     }
 
     /** Rejects what it can before the body is read, so that a client that awaits 100 Continue sends nothing. */
-    private WriteOutcome upload(Write write, Content content) throws IOException {
+    private WriteOutcome upload(ClientWrite write, Content content) throws IOException {
         WriteOptions options = write.options();
         // The condition of a retry may fail only because the first attempt was applied; the commit recognizes that.
         if (!options.conditions().equals(Conditions.NONE) && options.idempotencyKey().isEmpty()

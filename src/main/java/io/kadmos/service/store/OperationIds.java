@@ -23,7 +23,7 @@ public final class OperationIds {
         this.next = new AtomicLong(random.nextLong());
     }
 
-    OpId of(Write write) {
+    OpId of(ClientWrite write) {
         return write.options().idempotencyKey().map(given -> hash(given, write.kind().text(), write.key()))
                 .orElseGet(() -> OpId.once(next.getAndIncrement()));
     }

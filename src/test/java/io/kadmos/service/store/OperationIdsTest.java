@@ -30,13 +30,14 @@ class OperationIdsTest {
         Bytes patch = Bytes.wrap("{}".getBytes(StandardCharsets.US_ASCII));
         assertThat(
                 Stream.of(new Update.Add(1), new Update.Append(more, 9), new Update.Touch(), MergePatch.parse(patch, 9))
-                        .map(Write.Kind::of).map(Write.Kind::text))
+                        .map(ClientWrite.Kind::of).map(ClientWrite.Kind::text))
                 .containsExactly("Add", "Append", "Touch", "MergePatch");
     }
 
     @Test
     void everyKindKeepsItsNameInOperationIds() {
-        assertThat(Stream.of(Write.Kind.values()).map(Write.Kind::text)).containsExactlyInAnyOrder("PUT", "DELETE",
+        assertThat(Stream.of(ClientWrite.Kind.values()).map(ClientWrite.Kind::text)).containsExactlyInAnyOrder("PUT",
+                "DELETE",
                 "Add", "Append", "Touch", "MergePatch", "LOCK", "UNLOCK", "RENEW", "RELEASE", "MARKER");
     }
 }

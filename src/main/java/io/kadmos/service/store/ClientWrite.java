@@ -11,11 +11,11 @@ import io.kadmos.service.value.MergePatch;
 import io.kadmos.service.value.Update;
 
 /** A client's write of one key. */
-public record Write(Requester requester, Key key, Kind kind, WriteOptions options, Change change) {
+public record ClientWrite(Requester requester, Key key, Kind kind, WriteOptions options, Change change) {
 
     /**
      * What the client has asked for. The policies decide every kind except {@link #RENEW} and {@link #RELEASE}, because
-     * no policy may end a lease. An import skips them too: it restores values as they were, and is not a {@code Write}.
+     * no policy may end a lease. An import skips them too: it restores values as they were, without this class.
      */
     public enum Kind {
 
@@ -49,16 +49,16 @@ public record Write(Requester requester, Key key, Kind kind, WriteOptions option
         }
     }
 
-    public Write with(WriteOptions others) {
-        return new Write(requester, key, kind, others, change);
+    public ClientWrite with(WriteOptions others) {
+        return new ClientWrite(requester, key, kind, others, change);
     }
 
-    public Write with(Change other) {
-        return new Write(requester, key, kind, options, other);
+    public ClientWrite with(Change other) {
+        return new ClientWrite(requester, key, kind, options, other);
     }
 
-    public Write with(Conditions conditions) {
-        return new Write(requester, key, kind, options.with(conditions), change);
+    public ClientWrite with(Conditions conditions) {
+        return new ClientWrite(requester, key, kind, options.with(conditions), change);
     }
 
     /** What the write does to the value. */

@@ -1,4 +1,4 @@
-package io.kadmos.service.stored;
+package io.kadmos.service.document;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -4,6 +4,6 @@
  * through {@code AccessEditor}.
  */
 @NullMarked
-package io.kadmos.service.stored;
+package io.kadmos.service.document;
 
 import org.jspecify.annotations.NullMarked;
