@@ -62,7 +62,7 @@ final class IdentityConflictResolver {
     private final Supplier<Introduction> introduction;
     private final Duration waitLimit;
     /** Number of consecutive unanswered requests after which a process with the same disk is considered gone. */
-    private final int unansweredByRemoved;
+    private final int unansweredUntilGone;
     private final Consumer<HandshakeResult> results;
     private final Consumer<Contact> initiate;
     /** The nodes for which a check is in progress. The set is never iterated. */
@@ -78,7 +78,7 @@ final class IdentityConflictResolver {
         this.context = context;
         this.introduction = introduction;
         this.waitLimit = settings.callTimeout().dividedBy(2);
-        this.unansweredByRemoved = settings.missedPings();
+        this.unansweredUntilGone = settings.missedPings();
         this.results = results;
         this.initiate = initiate;
     }
@@ -131,7 +131,7 @@ final class IdentityConflictResolver {
             if (IncumbentProbe.identifiesItself(result) || !isSameStart(known, challenger)) {
                 open.remove(known.id());
                 decide(known, challenger, result);
-            } else if (silences >= unansweredByRemoved) {
+            } else if (silences >= unansweredUntilGone) {
                 open.remove(known.id());
                 awaitChallenger(new Silence(known, began, challenger.introduction.start()), challenger);
             } else {

@@ -29,7 +29,7 @@ final class DatagramSender {
 
     private final DatagramChannel socket;
     private final ByteBuffer outgoing = ByteBuffer.allocateDirect(MAX_BATCH_BYTES);
-    private final Queue<Departure> waiting = new ArrayDeque<>();
+    private final Queue<Datagram> waiting = new ArrayDeque<>();
     private int waitingBytes;
     private boolean forbidsFragments;
     private Segmentation segmentation = _ -> {};
@@ -43,11 +43,11 @@ final class DatagramSender {
     }
 
     @SuppressWarnings("ArrayRecordComponent")
-    record Departure(Endpoint to, byte[] datagram, boolean isUnfragmented) {
+    record Datagram(Endpoint to, byte[] bytes, boolean isUnfragmented) {
 
         /** The kernel never fragments the datagrams of a batch. */
-        boolean mayFollow(Departure first) {
-            return isUnfragmented && first.isUnfragmented && datagram.length == first.datagram.length
+        boolean mayFollow(Datagram first) {
+            return isUnfragmented && first.isUnfragmented && bytes.length == first.bytes.length
                     && to.equals(first.to);
         }
     }
@@ -63,13 +63,13 @@ final class DatagramSender {
     }
 
     /** Queues a datagram, or drops it if the queue is full. Returns whether it is worth waiting for further ones. */
-    boolean add(Departure departure) {
+    boolean add(Datagram datagram) {
         if (waitingBytes < UdpTransport.QUEUE_BYTES) {
-            waiting.add(departure);
-            waitingBytes += departure.datagram.length;
+            waiting.add(datagram);
+            waitingBytes += datagram.bytes.length;
         }
-        return departure.isUnfragmented && waiting.size() < batchLimit
-                && waitingBytes + departure.datagram.length <= MAX_BATCH_BYTES;
+        return datagram.isUnfragmented && waiting.size() < batchLimit
+                && waitingBytes + datagram.bytes.length <= MAX_BATCH_BYTES;
     }
 
     /** Sends the queued datagrams. Returns false if the kernel's send queue filled up first. */
@@ -80,7 +80,7 @@ final class DatagramSender {
                 return false;
             }
             for (int i = 0; i < count; i++) {
-                waitingBytes -= waiting.remove().datagram.length;
+                waitingBytes -= waiting.remove().bytes.length;
             }
         }
         return true;
@@ -115,15 +115,15 @@ final class DatagramSender {
     }
 
     private int fill(int limit) {
-        Departure first = waiting.element();
+        Datagram first = waiting.element();
         outgoing.clear();
         int count = 0;
-        for (Departure next : waiting) {
+        for (Datagram next : waiting) {
             if (count > 0
-                    && (count == limit || !next.mayFollow(first) || next.datagram.length > outgoing.remaining())) {
+                    && (count == limit || !next.mayFollow(first) || next.bytes.length > outgoing.remaining())) {
                 break;
             }
-            outgoing.put(next.datagram);
+            outgoing.put(next.bytes);
             count++;
         }
         outgoing.flip();
@@ -131,12 +131,12 @@ final class DatagramSender {
     }
 
     private int send(int count) throws IOException {
-        Departure first = waiting.element();
+        Datagram first = waiting.element();
         if (first.isUnfragmented != forbidsFragments) {
             socket.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, first.isUnfragmented);
             forbidsFragments = first.isUnfragmented;
         }
-        segmentation.set(count > 1 ? first.datagram.length : 0);
+        segmentation.set(count > 1 ? first.bytes.length : 0);
         socket.send(outgoing, new InetSocketAddress(InetAddress.getByAddress(first.to.address()), first.to.port()));
         return outgoing.hasRemaining() ? 0 : count;
     }

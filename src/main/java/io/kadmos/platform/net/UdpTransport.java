@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
-import io.kadmos.platform.net.DatagramSender.Departure;
+import io.kadmos.platform.net.DatagramSender.Datagram;
 
 /**
  * A UDP socket on its node's event loop. A datagram that cannot be sent is dropped, as the network might drop it.
@@ -108,12 +108,12 @@ public final class UdpTransport implements Transport, AutoCloseable {
 
     @Override
     public void send(Endpoint to, byte[] datagram) {
-        send(new Departure(to, datagram, false));
+        send(new Datagram(to, datagram, false));
     }
 
     @Override
     public void sendUnfragmented(Endpoint to, byte[] datagram) {
-        send(new Departure(to, datagram, true));
+        send(new Datagram(to, datagram, true));
     }
 
     @Override
@@ -141,12 +141,12 @@ public final class UdpTransport implements Transport, AutoCloseable {
     }
 
     /** A closed socket's descriptor may belong to another file by now. */
-    private void send(Departure departure) {
+    private void send(Datagram datagram) {
         if (!socket.isOpen()) {
             return;
         }
-        countPart(departure.datagram());
-        boolean mayWait = sender.add(departure);
+        countPart(datagram.bytes());
+        boolean mayWait = sender.add(datagram);
         if (!mayWait && !isBlocked) {
             flush();
         } else if (mayWait && !isFlushScheduled) {

@@ -81,7 +81,7 @@ class LookupTest {
     void aResponseOfAnAbandonedContactStillCounts() {
         Lookup lookup = lookup(2, 2, List.of(node(1), node(2), node(3)));
         askAll(lookup);
-        forceRemove(lookup, 1);
+        timeOut(lookup, 1);
         lookup.responded(node(1).id(), List.of());
         lookup.responded(node(2).id(), List.of());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1), node(2)), 1, 2, LookupEnd.CONVERGED));
@@ -91,8 +91,8 @@ class LookupTest {
     void waitsForAbandonedContactsWhileMostAreSilent() {
         Lookup lookup = lookup(3, 3, List.of(node(1), node(2), node(3)));
         askAll(lookup);
-        forceRemove(lookup, 1);
-        forceRemove(lookup, 2);
+        timeOut(lookup, 1);
+        timeOut(lookup, 2);
         lookup.responded(node(3).id(), List.of());
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
         lookup.failed(node(1).id());
@@ -166,7 +166,7 @@ class LookupTest {
         assertThat(lookup.next()).isEqualTo(done(List.of(node(2)), 1, 3, LookupEnd.FOUND));
     }
 
-    private static void forceRemove(Lookup lookup, int node) {
+    private static void timeOut(Lookup lookup, int node) {
         lookup.overdue(node(node).id());
         lookup.abandoned(node(node).id());
     }

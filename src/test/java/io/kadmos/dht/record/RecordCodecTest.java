@@ -111,8 +111,8 @@ class RecordCodecTest {
 
     @Test
     void readsHowManyWritesARoundHasMade() {
-        WriteHistory joint = WRITE_HISTORY.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
-        StoredRecord stored = new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, joint), Body.NONE);
+        WriteHistory batched = WRITE_HISTORY.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
+        StoredRecord stored = new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, batched), Body.NONE);
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
     }
 

@@ -151,7 +151,7 @@ final class UdpTransportIT {
             });
             Endpoint to = Endpoint.of(LOOPBACK.getAddress(), peer.getLocalPort());
             IntStream.range(0, count)
-                    .forEach(i -> sender.add(new DatagramSender.Departure(to, new byte[]{(byte) i}, true)));
+                    .forEach(i -> sender.add(new DatagramSender.Datagram(to, new byte[]{(byte) i}, true)));
             assertThat(sender.flush()).isTrue();
             peer.setSoTimeout(60_000);
             for (int i = 0; i < count; i++) {
@@ -159,7 +159,7 @@ final class UdpTransportIT {
                 peer.receive(packet);
                 assertThat(packet.getData()).containsExactly(i, 0);
             }
-            assertThat(sender.add(new DatagramSender.Departure(to, new byte[1], true))).isEqualTo(triesBatchesAgain);
+            assertThat(sender.add(new DatagramSender.Datagram(to, new byte[1], true))).isEqualTo(triesBatchesAgain);
         }
     }
 

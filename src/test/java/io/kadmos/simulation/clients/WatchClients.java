@@ -154,11 +154,11 @@ public final class WatchClients {
 
         private Optional<String> mistake(Key key) {
             Optional<Version> right = present(key);
-            Optional<Version> expectedDigest = Optional.ofNullable(known.get(key));
-            return right.equals(expectedDigest) && hasListed
+            Optional<Version> assumed = Optional.ofNullable(known.get(key));
+            return right.equals(assumed) && hasListed
                     ? Optional.empty()
                     : Optional.of(
-                            "follower " + number + " believes of " + key + " " + expectedDigest + " and not " + right
+                            "follower " + number + " believes of " + key + " " + assumed + " and not " + right
                                     + (hasListed ? "" : ", since it could not list") + ", through " + stream);
         }
     }

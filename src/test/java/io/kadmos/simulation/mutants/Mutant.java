@@ -206,7 +206,7 @@ enum Mutant {
     FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.coordinator.write.FunctionAppliedOnceMutant",
             "register.coordinator.write.Write#decide"),
     /** Batched updates count as one write. */
-    JOINT_COUNTS_ONCE(Shape.ORDINARY, "record.JointCountsOnceMutant", "record.AppliedOp#writes"),
+    BATCH_COUNTS_ONCE(Shape.ORDINARY, "record.BatchCountsOnceMutant", "record.AppliedOp#writes"),
     /** A proposer continues from an arbitrary promise instead of the one with the newest record. */
     FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.write.FirstPromiseTakenMutant",
             "register.coordinator.write.Promises#newest"),

@@ -51,7 +51,7 @@ class MutantTest {
             case DEPARTED_FORGOTTEN -> 12604380928L;
             case SENT_FORGOTTEN -> 12613530211L;
             case ANY_TRANSITION -> 12621728507L;
-            case JOINT_COUNTS_ONCE -> 23792732082L;
+            case BATCH_COUNTS_ONCE -> 23792732082L;
             default -> 1;
         };
     }

@@ -24,7 +24,7 @@ public final class CompetingWritersScenario {
 
     private static final Duration SLOW_DATAGRAMS = Duration.ofMillis(40);
     /** No round trip is faster than this, and after this time a gateway has skipped a slow member. */
-    private static final Duration RPC_METHOD = Duration.ofMillis(18);
+    private static final Duration UNTIL_ASKED = Duration.ofMillis(18);
     /** Long enough for the third replica to verify the disk of the restarted replica. */
     private static final Duration UNTIL_TRUSTED = Duration.ofMillis(600);
 
@@ -72,10 +72,10 @@ public final class CompetingWritersScenario {
         Partition thirdHearsNothing = script.cut((from, to) -> to == third && (from == first || from == second));
         script.slowNetwork(SLOW_DATAGRAMS);
         ScriptedScenario.Writing firstWriting = script.beginPut(first, "first", condition, ScriptedScenario.LONG);
-        script.pass(RPC_METHOD);
+        script.pass(UNTIL_ASKED);
         script.freeze(first);
         ScriptedScenario.Writing secondWriting = script.beginPut(second, "second", condition, ScriptedScenario.LONG);
-        script.pass(RPC_METHOD);
+        script.pass(UNTIL_ASKED);
         Partition secondIsUnheard = script.cut((from, to) -> from == second);
         script.within(Duration.ofSeconds(1), hasWritten(second, "second"));
         script.freeze(second);

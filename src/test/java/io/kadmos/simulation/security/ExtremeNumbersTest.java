@@ -95,9 +95,9 @@ class ExtremeNumbersTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void noNumberHarmsTheNode(Class<? extends Request> type) {
         three.put(1, "key", "value");
-        long bootstraps = requests().filter(type::isInstance).count();
-        assertThat(bootstraps).as("questions that the node takes").isPositive();
-        for (int form = 0; form < bootstraps; form++) {
+        long forms = requests().filter(type::isInstance).count();
+        assertThat(forms).as("questions that the node takes").isPositive();
+        for (int form = 0; form < forms; form++) {
             int length = encoded(type, form).length;
             for (int offset = HEADER_BYTES; offset < length; offset++) {
                 for (int width = 1; width <= Math.min(Long.BYTES, length - offset); width *= 2) {

@@ -59,7 +59,6 @@ import io.kadmos.dht.register.coordinator.write.CommitGuard;
 import io.kadmos.dht.register.coordinator.write.DiscardCorruptRows;
 import io.kadmos.dht.register.coordinator.write.EarlyWrites;
 import io.kadmos.dht.register.coordinator.write.IdentityRound;
-import io.kadmos.dht.register.coordinator.write.JointUpdate;
 import io.kadmos.dht.register.coordinator.write.KeyQueues;
 import io.kadmos.dht.register.coordinator.write.Operation;
 import io.kadmos.dht.register.coordinator.write.Operation.Result;
@@ -67,6 +66,7 @@ import io.kadmos.dht.register.coordinator.write.ProposalRun;
 import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
 import io.kadmos.dht.register.coordinator.write.RequestAge;
 import io.kadmos.dht.register.coordinator.write.SettlingRound;
+import io.kadmos.dht.register.coordinator.write.UpdateBatch;
 import io.kadmos.dht.register.coordinator.write.Write;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotContext;
@@ -98,7 +98,7 @@ public final class RegisterClient {
     private EarlyWrites earlyWrites = new EarlyWrites(_ -> false, _ -> false);
     private final Duration forgetAfter;
     /** The latest batch of updates for each key, until it ends. */
-    private final Map<Key, JointUpdate> joint = new HashMap<>();
+    private final Map<Key, UpdateBatch> batches = new HashMap<>();
 
     /**
      * Creates the gateway of a node, and generates the random number for its ballots and versions (protocol.md R1).
@@ -224,8 +224,8 @@ public final class RegisterClient {
             return;
         }
         Deadline deadline = Deadline.of(call, gateway.loop());
-        if (JointUpdate.isBatchable(mutation)) {
-            writeJointly(key, new JointUpdate.Part(mutation, gateway.version(), done), deadline);
+        if (UpdateBatch.isBatchable(mutation)) {
+            writeInBatch(key, new UpdateBatch.Part(mutation, gateway.version(), done), deadline);
         } else {
             Write write = new Write(mutation, gateway.version(), end);
             write.require(guard);
@@ -235,17 +235,17 @@ public final class RegisterClient {
     }
 
     /** Batches an update with the others that wait for the same key. */
-    private void writeJointly(Key key, JointUpdate.Part part, Deadline deadline) {
-        JointUpdate waiting = joint.get(key);
+    private void writeInBatch(Key key, UpdateBatch.Part part, Deadline deadline) {
+        UpdateBatch waiting = batches.get(key);
         if (waiting != null && waiting.join(part, deadline.at())) {
             return;
         }
-        JointUpdate change = new JointUpdate(part, deadline.at());
-        joint.put(key, change);
-        Write operation = new Write(change.mutation(), part.version(), Optional.empty());
+        UpdateBatch batch = new UpdateBatch(part, deadline.at());
+        batches.put(key, batch);
+        Write operation = new Write(batch.mutation(), part.version(), Optional.empty());
         propose(key, part.mutation().op(), operation, deadline, outcome -> {
-            joint.remove(key, change);
-            change.end(outcome, operation);
+            batches.remove(key, batch);
+            batch.end(outcome, operation);
         });
     }
 

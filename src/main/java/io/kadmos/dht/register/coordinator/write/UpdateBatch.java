@@ -28,18 +28,18 @@ import io.kadmos.dht.register.Written;
  * round applies them all in order, and each gets the response that it would have got alone: its own value, version and
  * fencing token (protocol.md R20). More updates may join until the first round has read the value. Event loop only.
  */
-public final class JointUpdate implements Function {
+public final class UpdateBatch implements Function {
 
     static final int MAX_UPDATES = 64;
     /** The batch has the deadline of its first update. An update that would lose more time than this runs alone. */
-    private static final Duration MOST_FORCE_REMOVED = Duration.ofSeconds(1);
+    private static final Duration MAX_TIME_LOST = Duration.ofSeconds(1);
 
     /** On the monotonic clock. */
     private final Duration deadline;
     private final List<Part> parts = new ArrayList<>(1);
     private boolean isClosed;
 
-    public JointUpdate(Part first, Duration deadline) {
+    public UpdateBatch(Part first, Duration deadline) {
         this.deadline = deadline;
         parts.add(first);
     }
@@ -72,7 +72,7 @@ public final class JointUpdate implements Function {
     public boolean join(Part part, Duration itsDeadline) {
         Duration shortenedBy = itsDeadline.minus(deadline);
         return !isClosed && parts.size() < MAX_UPDATES && !shortenedBy.isNegative()
-                && shortenedBy.compareTo(MOST_FORCE_REMOVED) <= 0 && parts.add(part);
+                && shortenedBy.compareTo(MAX_TIME_LOST) <= 0 && parts.add(part);
     }
 
     @Override

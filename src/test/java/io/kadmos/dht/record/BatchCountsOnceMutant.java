@@ -1,9 +1,9 @@
 package io.kadmos.dht.record;
 
 /** Mutant: batched updates count as one write. */
-final class JointCountsOnceMutant {
+final class BatchCountsOnceMutant {
 
-    private JointCountsOnceMutant() {}
+    private BatchCountsOnceMutant() {}
 
     static int writes(AppliedOp applied) {
         return 1;

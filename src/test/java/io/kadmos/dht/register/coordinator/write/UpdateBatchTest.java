@@ -34,12 +34,12 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.coordinator.write.Decision.Propose;
 import io.kadmos.dht.register.coordinator.write.Operation.Result;
 
-class JointUpdateTest {
+class UpdateBatchTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
     private final List<WriteOutcome> reported = new ArrayList<>();
-    private final JointUpdate change = new JointUpdate(part(1, "a"), DEADLINE);
+    private final UpdateBatch change = new UpdateBatch(part(1, "a"), DEADLINE);
     private final Write operation = new Write(change.mutation(), version(50), Optional.empty());
 
     @Test
@@ -98,10 +98,10 @@ class JointUpdateTest {
 
     @Test
     void noMoreJoinThanOneRoundMakes() {
-        for (int number = 2; number <= JointUpdate.MAX_UPDATES; number++) {
+        for (int number = 2; number <= UpdateBatch.MAX_UPDATES; number++) {
             assertThat(change.join(part(number, "b"), DEADLINE)).isTrue();
         }
-        assertThat(change.join(part(JointUpdate.MAX_UPDATES + 1, "b"), DEADLINE)).isFalse();
+        assertThat(change.join(part(UpdateBatch.MAX_UPDATES + 1, "b"), DEADLINE)).isFalse();
     }
 
     @Test
@@ -115,7 +115,7 @@ class JointUpdateTest {
 
     @Test
     void anExpiryThatOneUpdateRemovesStaysRemoved() {
-        List.of(Expiry.after(null), Expiry.KEPT).forEach(expiry -> change.join(new JointUpdate.Part(
+        List.of(Expiry.after(null), Expiry.KEPT).forEach(expiry -> change.join(new UpdateBatch.Part(
                 new Mutation(OpId.once(2), Conditions.NONE,
                         new Effect.Update(_ -> new Next.Value(body("v"), expiry), null)),
                 version(2), reported::add), DEADLINE));
@@ -136,8 +136,8 @@ class JointUpdateTest {
         }
     }
 
-    private JointUpdate.Part part(int number, String letter) {
-        return new JointUpdate.Part(
+    private UpdateBatch.Part part(int number, String letter) {
+        return new UpdateBatch.Part(
                 new Mutation(OpId.once(number), Conditions.NONE, new Effect.Update(new Letter(letter), null)),
                 version(number), reported::add);
     }
