@@ -33,7 +33,7 @@ public class RowsBenchmark {
         NodeMetadata metadata = new NodeMetadata(disk);
         metadata.load(_ -> {});
         PromiseCeiling ceiling = new PromiseCeiling(metadata, new FakeLoop());
-        rows = new Rows(disk, ceiling, CACHE_BYTES, _ -> {});
+        rows = PlainRows.of(disk, ceiling, CACHE_BYTES, _ -> {});
         rows.start(_ -> {});
         ceiling.cover(RECORD.accepted().hlc(), () -> {});
         disk.sync();

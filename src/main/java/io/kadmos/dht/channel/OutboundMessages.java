@@ -32,24 +32,22 @@ final class OutboundMessages {
     private final Map<Id, OutboundQueue> queues = new LinkedHashMap<>();
     /** The path that was used last comes last. */
     private final Map<Id, Known> paths = new LruMap<>(MAX_PATHS);
-    private Predicate<Id> understandsProbes = _ -> false;
+    /** The peers whose paths may be probed. */
+    private final Predicate<Id> understandsProbes;
     private long nextId;
 
     /** What is known about the path to a peer. */
     private record Known(Path path, PathSize size) {}
 
-    OutboundMessages(ChannelSettings settings, Outboxes outboxes, RandomGenerator random) {
+    OutboundMessages(ChannelSettings settings, Outboxes outboxes, RandomGenerator random,
+            Predicate<Id> understandsProbes) {
         this.baseDatagramBytes = settings.maxDatagramBytes();
         this.maxBytes = settings.sendingBytes();
         this.maxBytesPerPeer = Math.max(maxBytes / PEERS_AT_LEAST, Channel.MAX_MESSAGE_BYTES);
         this.idleNanos = settings.largeMessageIdle().toNanos();
         this.outboxes = outboxes;
+        this.understandsProbes = understandsProbes;
         this.nextId = random.nextLong();
-    }
-
-    /** Sets the peers whose paths may be probed. */
-    void probe(Predicate<Id> peers) {
-        understandsProbes = peers;
     }
 
     /** Begins to send a message to a node, or queues it. The caller calls {@link #advance} next. */

@@ -36,6 +36,7 @@ import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.rpc.Rpc;
 
 /**
  * The entry point of this package: which other nodes exist, their addresses and states, and the bootstrap record
@@ -45,7 +46,7 @@ import io.kadmos.dht.rpc.HandlerRegistry;
  * Membership decides only which node is asked first, never what a quorum is (protocol.md C1). It tracks at most
  * {@code AddressBook.MAX_PEERS} other nodes. All methods run on the event loop and never block.
  */
-public final class Membership {
+public final class Membership implements Rpc.Peers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     /** In a large cluster, a handshake is repeated after about this many pings, so that its rate is limited too. */
@@ -82,7 +83,7 @@ public final class Membership {
         this.settings = settings;
         this.context = context;
         this.events = events;
-        time = new ClusterTime(book, context::now, context.loop()::confirmSleep);
+        time = new ClusterTime(book, context::now, context.loop()::confirmSleep, context.otherMembers());
         identityConflicts = new IdentityConflicts(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
         handshake = new Handshake(self, this::introduction, book, context, settings, this::onHandshake);
@@ -156,6 +157,7 @@ public final class Membership {
     }
 
     /** Challenges the node at an address that has not been verified since startup (protocol.md W15). */
+    @Override
     public void challenge(Contact from) {
         handshake.initiateWithSender(from);
     }
@@ -175,11 +177,13 @@ public final class Membership {
     }
 
     /** Whether the process at this contact lost to another process with the same disk (protocol.md B8). */
+    @Override
     public boolean hasLost(Contact contact) {
         return handshake.hasLost(contact);
     }
 
     /** Whether the version of the process at this contact lacks a permanent feature that is on (protocol.md U4). */
+    @Override
     public boolean isTooOld(Contact contact) {
         return handshake.isTooOld(contact);
     }
@@ -261,6 +265,7 @@ public final class Membership {
     }
 
     /** The cluster time, derived from the clocks of other nodes, including the members of slots. */
+    @Override
     public ClusterTime time() {
         return time;
     }

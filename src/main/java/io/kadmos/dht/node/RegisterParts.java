@@ -14,9 +14,11 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.coordinator.LockHandler;
 import io.kadmos.dht.register.coordinator.RangeClient;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.PreferredMembers;
+import io.kadmos.dht.register.coordinator.write.EarlyWrites;
 import io.kadmos.dht.register.large.ActiveDownloads;
 import io.kadmos.dht.register.large.ChunkCollector;
 import io.kadmos.dht.register.large.DownloadRun;
@@ -53,7 +55,8 @@ final class RegisterParts {
     private final Subscribers subscribers;
     private final RepairServer repairServer;
     private final Repair repair;
-    private final ExpirySweeper sweeper;
+    private final SetOnce<ExpirySweeper> sweeper = new SetOnce<>("the expiry sweeper");
+    private final SetOnce<LockHandler> lockHandler = new SetOnce<>("the lock handler");
     private final LargeValueSettings largeValues;
     private final ChunkCollector collector;
     private final ActiveDownloads downloads;
@@ -72,8 +75,8 @@ final class RegisterParts {
             RegisterSettings settings, Membership membership, Features features) {
         ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
                 context.closedTimestamps());
-        client = new RegisterClient(context, slots.locator(), members, settings, membership.time()::trusted,
-                membership::isRestored);
+        client = new RegisterClient(context, slots.locator(), members, settings,
+                environment(context.self().node(), membership));
         ranges = new RangeClient(client, settings, slots::compareConfigurations);
         server = new ReplicaServer(replica, context.loop(),
                 slot -> context.table().configuration(slot).map(members::hedgeDelay).orElse(Duration.ZERO),
@@ -84,7 +87,7 @@ final class RegisterParts {
         subscribers = new Subscribers(client, ranges, context.settings().forgetAfter());
         repairServer = new RepairServer(replica);
         repair = new Repair(replica, members, client, context.loop(), context.random(), settings.repairInterval());
-        sweeper = new ExpirySweeper(replica, client, context.loop(), settings.sweepInterval());
+        sweeper.set(new ExpirySweeper(replica, client, context.loop(), settings.sweepInterval()));
         largeValues = settings.largeValues();
         downloads = new ActiveDownloads(client.gateway(),
                 () -> membership.peers().stream().filter(peer -> peer.state() != NodeState.GONE).map(Peer::asMember)
@@ -99,20 +102,25 @@ final class RegisterParts {
         prefixes = new PrefixUpkeep(replica, client, membership::peers, this::ownStorage,
                 Math.clamp(settings.rowCacheBytes() / 16, 1 << 12, 1 << 24));
         LockResolver locks = new LockResolver(client);
+        lockHandler.set(locks);
         transactions = new Transactions(client, locks, new TransactionQueue(context.loop()), features);
         abandoned = new AbandonedTransactions(replica, client, locks);
-        client.handleLocksWith(locks);
-        client.gateway().diagnosis()
-                .useNames(node -> node.equals(context.self().node())
+    }
+
+    private RegisterClient.Environment environment(Id self, Membership membership) {
+        // Each part of the protocol came in the same version as the feature.
+        EarlyWrites earlyWrites = new EarlyWrites(peer -> supports(membership, peer, Feature.TRANSACTIONS),
+                peer -> supports(membership, peer, Feature.SLOT_PREFIXES));
+        return new RegisterClient.Environment(membership.time()::trusted, membership::isRestored, earlyWrites,
+                () -> sweeper.get().isBehind(), lockHandler,
+                node -> node.equals(self)
                         ? Optional.of(membership.introduction().nodeName())
                         : membership.peer(node).map(Peer::name));
-        // Each part of the protocol came in the same version as the feature.
-        client.acceptEarlyAt(peer -> supports(membership, peer, Feature.TRANSACTIONS),
-                peer -> supports(membership, peer, Feature.SLOT_PREFIXES));
-        rows.onCorruption(corruptionRepair::found);
-        members.use(storage);
-        slots.use(storage);
-        client.throttleExpiringWritesWhile(sweeper::isBehind);
+    }
+
+    /** Starts the repair of a corrupt row. */
+    void corruptionFound(Key key) {
+        corruptionRepair.found(key);
     }
 
     private StorageReport ownStorage() {
@@ -128,7 +136,7 @@ final class RegisterParts {
         return switch (task) {
             case CHUNK_COLLECTION -> collector.isFailing();
             case COMPACTION -> rows.usage().isCollectionFailing();
-            case EXPIRY -> sweeper.isFailing();
+            case EXPIRY -> sweeper.get().isFailing();
             case CORRUPTION_REPAIR -> corruptionRepair.hasCorruptRows();
             case SCRUB -> scrub.isFailing();
         };
@@ -148,7 +156,7 @@ final class RegisterParts {
     /** Starts the background work, which runs until the loop stops. */
     void start() {
         repair.start();
-        sweeper.start();
+        sweeper.get().start();
         collector.start();
         abandoned.start();
         scrub.start();

@@ -1,13 +1,17 @@
 package io.kadmos.dht.node;
 
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.upkeep.TombstoneCollection;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.rpc.HandlerRegistry;
@@ -64,14 +68,17 @@ final class SlotParts {
     private final TransferProgress outgoing = new TransferProgress();
 
     /**
-     * Wires the parts, which are idle until {@link #start}.
+     * What the slots need from the rest of the node.
      *
      * @param contradicted called with a member that has seen this node's disk with a higher write sequence number than
      *     it has now, and with that number
+     * @param space the disk space of a node, which reconfigurations check (protocol.md S4)
      */
+    record Callbacks(BiConsumer<Member, Long> contradicted, Function<Id, Optional<StorageReport>> space) {}
+
+    /** Wires the parts, which are idle until {@link #start}. */
     SlotParts(SlotContext context, Membership membership, Features features, Caller rpc,
-            RollbackDetector.OwnDisk storage,
-            BiConsumer<Member, Long> contradicted) {
+            RollbackDetector.OwnDisk storage, Callbacks callbacks) {
         this.membership = membership;
         table = context.table();
         rows = context.rows();
@@ -88,13 +95,14 @@ final class SlotParts {
         OwnView ownView = new OwnView(context, membership, features, watermarks::isForceRemoved);
         peerViews = new PeerViews(context, membership, ownView);
         placement = new PlacementReport(membership, table, ownView, peerViews);
-        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, ownView, peerViews);
+        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, ownView, peerViews,
+                callbacks.space());
         releases = new Releases(context, rebalancing::proposed);
         drain = new Drain(context, membership, new Drain.Steps(preCopies, retirement, releases),
                 rebalancing::checkSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
         recovery = new Recovery(context, membership);
-        rollbackDetector = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
+        rollbackDetector = new RollbackDetector(context, storage, membership::isSuspect, callbacks.contradicted());
         soleReplicaCheck = new SoleReplicaCheck(context, storage.metadata(), gossip);
         context.table().onChange(slot -> {
             stateTransfers.changed(slot);
@@ -146,11 +154,6 @@ final class SlotParts {
     /** Asks the node of a member for newer configurations. */
     void compareConfigurations(Member member) {
         membership.contact(member.node()).ifPresent(contact -> gossip.ask(contact, () -> {}));
-    }
-
-    /** Lets reconfigurations check the disk space of the members (protocol.md S4). */
-    void use(StorageReports reports) {
-        rebalancing.useStorageReports(reports::of);
     }
 
     /** The number of slots whose next epoch this node lacks the disk space to begin. */

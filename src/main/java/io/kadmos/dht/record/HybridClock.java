@@ -3,6 +3,7 @@ package io.kadmos.dht.record;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +35,10 @@ public final class HybridClock {
     private static final int LOGICAL_BITS = 16;
     private static final Instant END = Instant.ofEpochMilli(MAX_ADOPTED >>> LOGICAL_BITS);
 
+    private final @Nullable Supplier<Evidence> evidence;
     /** The greatest trusted timestamp. Never decreases. */
     private long trusted;
     private long latest;
-    private @Nullable Evidence evidence;
 
     /** Sources of time other than the local wall clock, which may be wrong. Event loop only. */
     public interface Evidence {
@@ -49,15 +50,16 @@ public final class HybridClock {
         long shown();
     }
 
-    /** Creates a clock whose first tick exceeds {@code floor}. It trusts the wall clock until it has evidence. */
+    /** Creates a clock outside a cluster, which trusts the wall clock. Its first tick exceeds {@code floor}. */
     public HybridClock(long floor) {
-        latest = Math.clamp(floor, 0, MAX_READING);
-        trusted = latest;
+        this(floor, null);
     }
 
-    /** Trusts this evidence instead of the wall clock from now on. */
-    public void useEvidence(Evidence from) {
-        evidence = from;
+    /** Creates a clock that trusts the evidence instead of the wall clock. Its first tick exceeds {@code floor}. */
+    public HybridClock(long floor, @Nullable Supplier<Evidence> evidence) {
+        this.evidence = evidence;
+        latest = Math.clamp(floor, 0, MAX_READING);
+        trusted = latest;
     }
 
     /** The smallest timestamp in an instant's millisecond, clamped to the valid range. */
@@ -87,7 +89,7 @@ public final class HybridClock {
      * permanently, and each restart would push them further.
      */
     public long tick(Instant wall) {
-        Optional<Instant> time = evidence == null ? Optional.of(wall) : evidence.time();
+        Optional<Instant> time = evidence == null ? Optional.of(wall) : evidence.get().time();
         long reading = time.map(HybridClock::at).orElse(0L);
         trusted = Math.max(trusted, reading);
         latest = Math.max(latest + 1, reading);
@@ -117,7 +119,8 @@ public final class HybridClock {
      * this node's timestamps. A timestamp that is merely old does not count, because time has passed since.
      */
     public boolean outruns(long hlc) {
-        return isTooFar(hlc) && evidence != null && evidence.time().filter(time -> isTooFar(at(time))).isPresent();
+        return isTooFar(hlc) && evidence != null
+                && evidence.get().time().filter(time -> isTooFar(at(time))).isPresent();
     }
 
     private boolean isTooFar(long behind) {
@@ -140,8 +143,8 @@ public final class HybridClock {
 
     private void learn() {
         if (evidence != null) {
-            evidence.time().ifPresent(known -> trusted = Math.max(trusted, at(known)));
-            trusted = Math.max(trusted, Math.min(evidence.shown(), MAX_ADOPTED));
+            evidence.get().time().ifPresent(known -> trusted = Math.max(trusted, at(known)));
+            trusted = Math.max(trusted, Math.min(evidence.get().shown(), MAX_ADOPTED));
         }
     }
 }

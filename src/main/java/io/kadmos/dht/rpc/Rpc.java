@@ -3,9 +3,8 @@ package io.kadmos.dht.rpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +38,7 @@ public final class Rpc implements Caller, HandlerRegistry {
     private final Consumer<NodeEvent> events;
     private final RpcServer server;
     private final RpcClient client;
-    private @Nullable Readings readings;
-    private Predicate<Contact> hasLost = contact -> false;
-    private Predicate<Contact> isTooOld = contact -> false;
+    private final Supplier<? extends Peers> peers;
 
     /** A listener for the HLC timestamps that other nodes send. */
     public interface Readings {
@@ -56,36 +53,35 @@ public final class Rpc implements Caller, HandlerRegistry {
         void refused(Id node, long reading);
     }
 
-    /**
-     * Sets how to treat processes that lost an identity conflict (protocol.md B8).
-     *
-     * @param losers matches those processes; this node serves only their handshakes
-     * @param ignoredBy notified of a peer that serves only this node's handshakes. The peer may mean an earlier process
-     *     at this address, so this node then repeats the handshake
-     */
-    public void onContest(Predicate<Contact> losers, Consumer<Contact> ignoredBy) {
-        hasLost = losers;
-        client.onContest(ignoredBy);
+    /** What this node knows about the processes that send to it. */
+    public interface Peers {
+
+        /** Whether a process lost an identity conflict; this node serves only its handshakes (protocol.md B8). */
+        boolean hasLost(Contact contact);
+
+        /** Whether a process is too old for this cluster; this node serves only its handshakes (protocol.md U4). */
+        boolean isTooOld(Contact contact);
+
+        /**
+         * Repeats the handshake with a peer that serves only this node's handshakes, because the peer may mean an
+         * earlier process at this address (protocol.md B8).
+         */
+        void challenge(Contact peer);
+
+        /** The listener for the HLC timestamps of other nodes. */
+        Readings time();
     }
 
-    /** Sets which processes are too old for this cluster; this node serves only their handshakes (protocol.md U4). */
-    public void exclude(Predicate<Contact> tooOld) {
-        isTooOld = tooOld;
-    }
-
-    /** Neither sends nor receives before {@link #start}. */
+    /** Neither sends, receives nor asks for its peers before {@link #start}. */
     public Rpc(Channel channel, EventLoop loop, RandomGenerator random, HybridClock clock,
-            Consumer<NodeEvent> events) {
+            Consumer<NodeEvent> events, Supplier<? extends Peers> peers) {
         this.channel = channel;
         this.clock = clock;
         this.events = events;
+        this.peers = peers;
         this.server = new RpcServer(channel, loop, clock, events);
-        this.client = new RpcClient(channel, server, loop, random, clock, events);
-    }
-
-    /** Sets the listener for the HLC timestamps of other nodes. */
-    public void onReading(Readings listener) {
-        readings = listener;
+        this.client = new RpcClient(channel, server, loop, random, clock,
+                new RpcClient.Listeners(events, peer -> peers.get().challenge(peer)));
     }
 
     /** Begins to receive. */
@@ -174,9 +170,9 @@ public final class Rpc implements Caller, HandlerRegistry {
             refuse(from, envelope.message().reading());
         }
         switch (envelope.message()) {
-            case Request request when hasLost.test(from) && !(request instanceof Request.Hello) ->
+            case Request request when peers.get().hasLost(from) && !(request instanceof Request.Hello) ->
                 server.contest(from, envelope.requestId());
-            case Request request when isTooOld.test(from) && !(request instanceof Request.Hello) ->
+            case Request request when peers.get().isTooOld(from) && !(request instanceof Request.Hello) ->
                 server.refuse(from, envelope.requestId());
             case Request _ when !reached -> server.refuse(from, envelope.requestId());
             case Request request -> server.received(from, envelope, request);
@@ -187,22 +183,19 @@ public final class Rpc implements Caller, HandlerRegistry {
 
     /** A process that lost an identity conflict may respond only to a handshake (protocol.md B8). */
     private boolean mayRespond(Contact from, Response response) {
-        return !hasLost.test(from) || response instanceof Response.Welcome || response instanceof Response.Disagrees;
+        return !peers.get().hasLost(from) || response instanceof Response.Welcome
+                || response instanceof Response.Disagrees;
     }
 
     /** The rest of the message is still processed: it lets a node detect that its clock is wrong (protocol.md W14). */
     private void refuse(Contact from, long reading) {
         LOG.debug("rejected an HLC timestamp that is too far ahead: peer={} timestamp={}", from, reading);
         events.accept(new NodeEvent.ReadingRefused());
-        if (readings != null) {
-            readings.refused(from.id(), reading);
-        }
+        peers.get().time().refused(from.id(), reading);
     }
 
     private void taken(Contact from, long reading) {
-        if (readings == null) {
-            return;
-        }
+        Readings readings = peers.get().time();
         if (clock.outruns(reading)) {
             readings.outrun(from.id());
         } else {

@@ -81,26 +81,25 @@ final class RpcClient {
     private final WaitingCalls waiting;
     private final PeerTimings peers = new PeerTimings();
     private final RetransmissionBudget budget = new RetransmissionBudget();
-    private Consumer<Contact> ignoredBy = node -> {};
+    private final Consumer<Contact> ignoredBy;
     private long nextRequestId;
     private boolean closed;
 
+    /** The second listener receives the peers that serve only this node's handshakes. */
+    record Listeners(Consumer<NodeEvent> events, Consumer<Contact> ignoredBy) {}
+
     /** Creates a client that calls other nodes over the channel, and this node directly through its server. */
     RpcClient(Channel channel, RpcServer server, EventLoop loop, RandomGenerator random, HybridClock clock,
-            Consumer<NodeEvent> events) {
+            Listeners listeners) {
         this.channel = channel;
         this.server = server;
         this.loop = loop;
         this.clock = clock;
-        this.events = events;
+        this.events = listeners.events();
+        this.ignoredBy = listeners.ignoredBy();
         this.alarm = new Alarm(loop, this::wake);
         this.waiting = new WaitingCalls(channel);
         this.nextRequestId = random.nextLong();
-    }
-
-    /** Sets the listener for peers that serve only this node's handshakes; see {@link Rpc#onContest}. */
-    void onContest(Consumer<Contact> listener) {
-        ignoredBy = listener;
     }
 
     /** Sends a request; see {@link Caller#call}. */

@@ -36,11 +36,13 @@ public final class BodyTable {
 
     private final Disk disk;
     private final SequencedSet<Key> corrupt = new LinkedHashSet<>();
-    private int inlineBytes = INLINE_BYTES;
-    private BooleanSupplier isOn = () -> false;
+    private final int inlineBytes;
+    private final BooleanSupplier isOn;
 
-    BodyTable(Disk disk) {
+    BodyTable(Disk disk, FormatGuard format) {
         this.disk = disk;
+        this.inlineBytes = format.inlineBytes();
+        this.isOn = format.allowsSeparateValues();
     }
 
     /** The first disk key of the table. */
@@ -56,15 +58,6 @@ public final class BodyTable {
     /** Whether a disk key belongs to the table. */
     public static boolean contains(byte[] diskKey) {
         return diskKey.length > 0 && diskKey[0] == Layout.BODIES;
-    }
-
-    /**
-     * Stores values of more than {@code largestInline} bytes in this table while {@code isAllowed} holds. Once true,
-     * the condition must stay true, also after a restart (protocol.md U3).
-     */
-    public void use(int largestInline, BooleanSupplier isAllowed) {
-        inlineBytes = largestInline;
-        isOn = isAllowed;
     }
 
     /** Adds the batch entries that replace a row and its value. The row must still have its previous state. */

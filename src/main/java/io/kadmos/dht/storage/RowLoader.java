@@ -33,21 +33,20 @@ final class RowLoader {
     private final Map<Key, List<Runnable>> loading = new HashMap<>();
     private final DepartedRows departed = new DepartedRows();
     private final long promisedBeforeStart;
-    private Consumer<Key> corruptionListener = key -> {};
+    private final Consumer<Key> corruptionListener;
+
+    record Listeners(Consumer<Key> corruption, Consumer<NodeEvent> events) {}
 
     RowLoader(Disk disk, RowCache cached, BodyTable bodies, PromiseCeiling ceiling, SegmentDigests segments,
-            Consumer<NodeEvent> events) {
+            Listeners listeners) {
         this.disk = disk;
         this.cached = cached;
         this.bodies = bodies;
         this.ceiling = ceiling;
         this.segments = segments;
-        this.events = events;
+        this.events = listeners.events();
+        this.corruptionListener = listeners.corruption();
         this.promisedBeforeStart = ceiling.durable();
-    }
-
-    void onCorruption(Consumer<Key> listener) {
-        corruptionListener = listener;
     }
 
     /** See {@link Rows#load}. */

@@ -74,24 +74,23 @@ public final class Rows {
     /**
      * The rows on a disk. The ceiling must be loaded, because promises of earlier starts count up to it
      * (protocol.md R3).
+     *
+     * @param corruptionListener called for every corrupt row that is found
      */
-    public Rows(Disk disk, PromiseCeiling ceiling, long cacheBytes, Consumer<NodeEvent> events) {
+    public Rows(Disk disk, PromiseCeiling ceiling, long cacheBytes, FormatGuard format,
+            Consumer<Key> corruptionListener, Consumer<NodeEvent> events) {
         this.disk = disk;
         this.ceiling = ceiling;
         this.cached = new RowCache(cacheBytes);
-        this.bodies = new BodyTable(disk);
+        this.bodies = new BodyTable(disk, format);
         this.scans = new RowScans(disk, this, bodies::isCorrupt);
         this.events = events;
-        this.transactions = new TransactionRows(disk);
-        this.loader = new RowLoader(disk, cached, bodies, ceiling, digests.segments(), events);
+        this.transactions = new TransactionRows(disk, format);
+        this.loader = new RowLoader(disk, cached, bodies, ceiling, digests.segments(),
+                new RowLoader.Listeners(corruptionListener, events));
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
         this.edits = new RowEdits(digests, index, bodies, complete);
-    }
-
-    /** Sets the listener that is called for every corrupt row that is found. */
-    public void onCorruption(Consumer<Key> listener) {
-        loader.onCorruption(listener);
     }
 
     /** Sets the listener that is called when this replica accepts an upload record, or replaces a manifest. */

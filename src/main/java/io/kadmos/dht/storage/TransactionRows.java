@@ -31,19 +31,15 @@ public final class TransactionRows {
 
     private final Disk disk;
     private final SequencedMap<Key, Unfinished> rows = new LinkedHashMap<>();
-    private Runnable beforeStoring = () -> {};
+    private final FormatGuard format;
 
-    TransactionRows(Disk disk) {
+    TransactionRows(Disk disk, FormatGuard format) {
         this.disk = disk;
+        this.format = format;
     }
 
     /** A row, and the transaction that it waits for. */
     public record Unfinished(Key key, Version transaction) {}
-
-    /** Sets the action that submits the new disk format ahead of each such row (protocol.md X8). */
-    public void beforeStoring(Runnable action) {
-        beforeStoring = action;
-    }
 
     /** The rows, oldest first. */
     public List<Unfinished> all() {
@@ -54,7 +50,7 @@ public final class TransactionRows {
     void edit(Row row, @Nullable StoredRecord after, List<Edit> batch) {
         Version transaction = TransactionKeys.unfinished(row.key(), RowEdits.header(after)).orElse(null);
         if (transaction != null) {
-            beforeStoring.run();
+            format.beforeTransactionRow().run();
             Unfinished entry = new Unfinished(row.key(), transaction);
             if (!entry.equals(rows.put(row.key(), entry))) {
                 ByteBuffer value = ByteBuffer.allocate(RecordCodec.VERSION_BYTES);

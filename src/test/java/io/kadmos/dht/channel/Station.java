@@ -2,6 +2,7 @@ package io.kadmos.dht.channel;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.DropReason;
@@ -21,6 +22,7 @@ final class Station implements AutoCloseable {
     private final List<NodeEvent> events = new ArrayList<>();
     private final Contact contact;
     private final Channel channel;
+    private Predicate<Id> understandsProbes = _ -> false;
 
     Station(FakeNetwork stage, int number) {
         this(stage, number, ChannelSettings.DEFAULT, CLUSTER, KEYRING);
@@ -31,12 +33,16 @@ final class Station implements AutoCloseable {
                 Endpoint.of(new byte[]{127, 0, 0, (byte) number}, 7400));
         Credentials credentials = new Credentials(cluster, contact.id(), keyring);
         channel = new Channel(settings, credentials, stage, stage.wire(contact.endpoint()), stage.random(),
-                events::add);
+                new Channel.Callbacks(events::add, _ -> {}, _ -> {}, peer -> understandsProbes.test(peer)));
         stage.neighbours().forEach(channel::prove);
         channel.start((from, message, _) -> {
             messages.add(Bytes.read(message, message.remaining()));
             senders.add(from);
         });
+    }
+
+    void discoverPathsTo(Predicate<Id> peers) {
+        understandsProbes = peers;
     }
 
     Contact contact() {

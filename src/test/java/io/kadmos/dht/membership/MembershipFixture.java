@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -154,7 +155,7 @@ public final class MembershipFixture {
                     call.timeout(), done), _ -> new RpcTimeouts(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
             MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                     metadata,
-                    random, LossyNetwork.LONGEST_MESSAGE_BYTES, profile);
+                    random, LossyNetwork.LONGEST_MESSAGE_BYTES, profile, OptionalInt::empty);
             return new Membership(local(), plan, MembershipSettings.DEFAULT, KADEMLIA, context,
                     events::add);
         }

@@ -14,7 +14,7 @@ class HybridClockTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00.123Z");
 
-    private final HybridClock clock = new HybridClock(0);
+    private HybridClock clock = new HybridClock(0);
 
     @Test
     void followsTheWallClock() {
@@ -79,7 +79,7 @@ class HybridClockTest {
     @Test
     void acceptsATimestampThatMostPeersHaveReached() {
         long far = HybridClock.at(NOW.plus(Duration.ofDays(3_650)));
-        clock.useEvidence(new Evidence(Optional.of(NOW), far));
+        clock = new HybridClock(0, () -> new Evidence(Optional.of(NOW), far));
         assertThat(clock.observe(far)).isTrue();
         assertThat(clock.tick(NOW)).isEqualTo(far + 1);
     }
@@ -87,7 +87,7 @@ class HybridClockTest {
     @Test
     void allowsTheSameLeadOverPeersAsOverTheWallClock() {
         long far = HybridClock.at(NOW.plus(Duration.ofDays(3_650)));
-        clock.useEvidence(new Evidence(Optional.of(NOW), far));
+        clock = new HybridClock(0, () -> new Evidence(Optional.of(NOW), far));
         long furthest = far + HybridClock.span(HybridClock.MAX_LEAD);
         assertThat(clock.observe(furthest)).isTrue();
         assertThat(clock.observe(furthest + 1)).isFalse();
@@ -95,7 +95,7 @@ class HybridClockTest {
 
     @Test
     void learnsTheTimeOfTheClusterWhenItHearsOfIt() {
-        clock.useEvidence(new Evidence(Optional.of(NOW), 0));
+        clock = new HybridClock(0, () -> new Evidence(Optional.of(NOW), 0));
         assertThat(clock.observe(HybridClock.at(NOW))).isTrue();
     }
 
@@ -111,8 +111,7 @@ class HybridClockTest {
     @Test
     void keepsCountingWithoutATrustedTime() {
         long floor = HybridClock.at(NOW);
-        HybridClock started = new HybridClock(floor);
-        started.useEvidence(new Evidence(Optional.empty(), 0));
+        HybridClock started = new HybridClock(floor, () -> new Evidence(Optional.empty(), 0));
         assertThat(started.tick(NOW.plusSeconds(9))).isEqualTo(floor + 1);
         assertThat(started.tick(NOW.plus(Duration.ofDays(3_650)))).isEqualTo(floor + 2);
     }
@@ -140,7 +139,7 @@ class HybridClockTest {
 
     @Test
     void outrunsAnotherClockOnlyIfItIsTooFarAheadOfTheTimeToo() {
-        clock.useEvidence(new Evidence(Optional.of(NOW), 0));
+        clock = new HybridClock(0, () -> new Evidence(Optional.of(NOW), 0));
         clock.resume(HybridClock.at(NOW.plus(HybridClock.MAX_LEAD)));
         assertThat(clock.outruns(0)).isFalse();
         clock.tick(NOW);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.coordinator.write.EarlyWrites;
 import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
@@ -43,6 +45,7 @@ import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
@@ -57,6 +60,8 @@ public final class ReplicaFixture implements HandlerRegistry {
     /** The request types that this member rejects as busy. */
     public final Set<Class<? extends Request>> refused = new HashSet<>();
     public final List<NodeEvent> events = new ArrayList<>();
+    /** Receives the keys of the corrupt rows that this member finds. */
+    public Consumer<Key> onCorruption = _ -> {};
     public final Member member;
     public final SlotContext context;
     public final ReplicaContext replica;
@@ -71,7 +76,7 @@ public final class ReplicaFixture implements HandlerRegistry {
         HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, trio,
                 SlotSettings.DEFAULT.forgetAfter());
-        Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
+        Rows rows = new Rows(disk, ceiling, 1 << 20, PlainRows.FIRST_FORMAT, key -> onCorruption.accept(key), _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
         context = new SlotContext(table, rows, closedTimestamps, calls, trio, new SplittableRandom(number), clock,
                 SlotSettings.DEFAULT, events::add);
@@ -94,6 +99,12 @@ public final class ReplicaFixture implements HandlerRegistry {
                 () -> TrustedTime.of(trio.wallTime(), trio.uptime()));
     }
 
+    /** A gateway on this node that suspects no member, and may send early ACCEPTs or throttle writes with a TTL. */
+    public RegisterClient gateway(EarlyWrites earlyWrites, BooleanSupplier isExpiryBehind) {
+        return WiredGateway.of(context, RegisterSettings.DEFAULT, _ -> false,
+                () -> TrustedTime.of(trio.wallTime(), trio.uptime()), earlyWrites, isExpiryBehind);
+    }
+
     /** Returns the responses to a request without advancing the time. Later responses are appended to the list. */
     public List<Response> ask(Request request) {
         return ask(request, 0);
@@ -113,7 +124,7 @@ public final class ReplicaFixture implements HandlerRegistry {
 
     /** Stores this member's first row so that it is corrupt on disk and not cached in memory. */
     public void holdCorrupt(Key key, StoredRecord record) {
-        store(new Rows(disk, replica.ceiling(), 1 << 20, _ -> {}), key, record);
+        store(PlainRows.of(disk, replica.ceiling(), 1 << 20, _ -> {}), key, record);
         disk.corrupt('r');
     }
 

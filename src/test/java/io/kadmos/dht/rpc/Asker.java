@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.channel.Channel;
+import io.kadmos.dht.channel.ChannelCallbacks;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Credentials;
 import io.kadmos.dht.channel.FakeNetwork;
@@ -24,6 +25,7 @@ final class Asker {
     static final Keyring KEYRING = Keyring.insecure(CLUSTER);
 
     private final List<NodeEvent> events = new ArrayList<>();
+    private final AdmittedPeers peers = new AdmittedPeers();
     private final HybridClock clock;
     private final Contact contact;
     private final Channel channel;
@@ -38,14 +40,18 @@ final class Asker {
                 Endpoint.of(new byte[]{127, 0, 0, (byte) number}, 7400));
         clock = new HybridClock(number);
         channel = new Channel(settings, new Credentials(CLUSTER, contact.id(), KEYRING), stage,
-                stage.wire(contact.endpoint()), stage.random(), events::add);
-        rpc = new Rpc(channel, stage, stage.random(), clock, events::add);
+                stage.wire(contact.endpoint()), stage.random(), ChannelCallbacks.reportingTo(events::add));
+        rpc = new Rpc(channel, stage, stage.random(), clock, events::add, () -> peers);
         stage.neighbours().forEach(channel::prove);
         rpc.start();
     }
 
     Contact contact() {
         return contact;
+    }
+
+    AdmittedPeers peers() {
+        return peers;
     }
 
     HybridClock clock() {

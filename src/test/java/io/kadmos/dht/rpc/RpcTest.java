@@ -58,7 +58,7 @@ class RpcTest {
     @Test
     void ignoresResponsesOfADisplacedProcess() {
         respondToPings();
-        alice.rpc().onContest(bob.contact()::equals, _ -> {});
+        alice.peers().displace(bob.contact());
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
         assertThat(results).singleElement().isInstanceOf(CallResult.Refused.class);

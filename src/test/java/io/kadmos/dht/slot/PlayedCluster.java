@@ -50,6 +50,7 @@ import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -99,7 +100,7 @@ public final class PlayedCluster {
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         HybridClock clock = new HybridClock(0);
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop, TICK);
-        Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
+        Rows rows = PlainRows.of(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
         table.adopt(bootstrapRecord);
         MemberCalls calls = new MemberCalls((to, request, call, done) -> ask(to.id(), request, call.timeout(), done),

@@ -31,8 +31,8 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
-import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 import io.kadmos.dht.storage.StorageException;
 
@@ -294,7 +294,7 @@ class SlotTableTest {
     static SlotTable tableOn(ManualDisk disk) {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, new FakeLoop());
-        return new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
+        return new SlotTable(SELF, new SlotStates(disk), PlainRows.of(disk, ceiling, 1 << 20, event -> {}),
                 trust());
     }
 

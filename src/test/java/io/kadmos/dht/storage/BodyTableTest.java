@@ -29,8 +29,8 @@ final class BodyTableTest extends RowsFixture {
 
     @BeforeEach
     void startWithLargeValues() {
+        format = new FormatGuard(INLINE_BYTES, () -> true, () -> {});
         rows = restart(CACHE_BYTES);
-        rows.bodies().use(INLINE_BYTES, () -> true);
     }
 
     @Test
@@ -46,6 +46,7 @@ final class BodyTableTest extends RowsFixture {
 
     @Test
     void aRowOfTheFirstFormatStaysReadable() {
+        format = PlainRows.FIRST_FORMAT;
         rows = restart(CACHE_BYTES);
         store(sized(1, 10_000));
         assertThat(disk.count('b')).isZero();

@@ -149,7 +149,7 @@ class KeyChangeLogTest {
     void logsEveryAcceptanceHoweverOldItsBallot() {
         ManualDisk disk = new ManualDisk();
         FakeLoop loop = new FakeLoop();
-        Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
+        Rows rows = PlainRows.of(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
         rows.changes().open(clock, 7, key -> heard.add(key.text()));
         StoredRecord old = record(before(KeyChangeLog.RECENT) - 1);
         rows.cover(old, () -> {

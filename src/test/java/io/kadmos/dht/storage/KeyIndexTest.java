@@ -126,7 +126,7 @@ class KeyIndexTest {
         NodeMetadata metadata = new NodeMetadata(disk);
         metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), 4_000, event -> {});
+        Rows started = PlainRows.of(disk, new PromiseCeiling(metadata, loop), 4_000, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
         started.keyOrder().start(loop, metadata.incarnation());
         return started;

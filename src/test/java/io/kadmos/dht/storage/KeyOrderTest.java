@@ -34,6 +34,7 @@ class KeyOrderTest {
 
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
+    private final List<Key> reportedCorrupt = new ArrayList<>();
     private Rows rows = restart(1 << 20);
 
     @Test
@@ -103,10 +104,8 @@ class KeyOrderTest {
         store("key", 1, "one");
         disk.corrupt('r');
         rows = restart(1 << 20);
-        List<Key> corrupt = new ArrayList<>();
-        rows.onCorruption(corrupt::add);
         assertThat(list(ALL, 10).rows()).containsExactly(new KeyEntry(Key.of("key"), null));
-        assertThat(corrupt).as("it will be mended").containsExactly(Key.of("key"));
+        assertThat(reportedCorrupt).as("it will be mended").containsExactly(Key.of("key"));
         assertThat(list(ALL, 10).rows()).as("also when that is known")
                 .containsExactly(new KeyEntry(Key.of("key"), null));
     }
@@ -331,7 +330,8 @@ class KeyOrderTest {
         NodeMetadata metadata = new NodeMetadata(disk);
         metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), cacheBytes, event -> {});
+        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), cacheBytes, PlainRows.FIRST_FORMAT,
+                reportedCorrupt::add, _ -> {});
         started.start(problem -> assertThat(problem).isEmpty());
         started.keyOrder().start(loop, metadata.incarnation());
         return started;

@@ -40,7 +40,7 @@ class RowCorruptionTest extends RowsFixture {
         store(record(1, "value"));
         Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
         PromiseCeiling ceiling = ceiling();
-        rows = new Rows(disk, ceiling, 1, events::add);
+        rows = PlainRows.of(disk, ceiling, 1, events::add);
         ceiling.cover(above.hlc(), () -> rows.load(SLOT, KEY, row -> row.promise(above)));
         disk.sync();
         loop.run();
@@ -68,12 +68,10 @@ class RowCorruptionTest extends RowsFixture {
         store(record(1, "value"));
         disk.corrupt('r');
         rows = restart(1 << 20);
-        List<Key> corrupt = new ArrayList<>();
-        rows.onCorruption(corrupt::add);
         Row row = row();
         assertThat(row.isCorrupt()).isTrue();
         assertThatThrownBy(row::record).isInstanceOf(IllegalStateException.class);
-        assertThat(corrupt).containsExactly(KEY);
+        assertThat(reportedCorrupt).containsExactly(KEY);
         assertThat(events).contains(new NodeEvent.CorruptionFound(SLOT.index()));
     }
 
@@ -149,13 +147,13 @@ class RowCorruptionTest extends RowsFixture {
         disk.write(List.of(new Disk.Edit(Layout.digest(SLOT), new byte[Long.BYTES])), () -> {});
         disk.sync();
         List<Optional<StorageException>> problems = new ArrayList<>();
-        new Rows(disk, ceiling(), 1 << 20, events::add).start(problems::add);
+        PlainRows.of(disk, ceiling(), 1 << 20, events::add).start(problems::add);
         assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).isPresent());
     }
 
     @Test
     void digestsThatCannotBeReadAreARefusalToStart() {
-        Rows starting = new Rows(disk, ceiling(), 1 << 20, events::add);
+        Rows starting = PlainRows.of(disk, ceiling(), 1 << 20, events::add);
         disk.unreadable(true);
         List<StorageException> problems = new ArrayList<>();
         starting.start(problem -> problem.ifPresent(problems::add));
@@ -177,10 +175,8 @@ class RowCorruptionTest extends RowsFixture {
         store(record(1, "value"));
         disk.corrupt('r');
         rows = restart(1 << 20);
-        List<Key> reported = new ArrayList<>();
-        rows.onCorruption(reported::add);
         assertThat(list().corrupt()).containsExactly(KEY);
-        assertThat(reported).containsExactly(KEY);
+        assertThat(reportedCorrupt).containsExactly(KEY);
         assertThat(list().corrupt()).as("also when that is known").containsExactly(KEY);
     }
 
@@ -229,7 +225,7 @@ class RowCorruptionTest extends RowsFixture {
     @Test
     void aPromiseAtTheClockTimestampOfTheRecordAndTheCeilingOutlivesAFailedRead() {
         PromiseCeiling ceiling = ceiling();
-        rows = new Rows(disk, ceiling, 1, events::add);
+        rows = PlainRows.of(disk, ceiling, 1, events::add);
         store(record(1, "value"));
         StoredRecord atCeiling = record((int) (ceiling.durable() - ballot(0).hlc()), "value");
         rows.load(SLOT, KEY, row -> rows.store(row, atCeiling, () -> {}));
@@ -247,11 +243,9 @@ class RowCorruptionTest extends RowsFixture {
     /** Each report starts a repair, whose own read would also fail. */
     @Test
     void readsThatKeepFailingAreReportedOnce() {
-        List<Key> reported = new ArrayList<>();
-        rows.onCorruption(reported::add);
         disk.unreadable(true);
         assertThat(List.of(row(), row(), row())).allMatch(Row::isCorrupt);
-        assertThat(reported).containsExactly(KEY);
+        assertThat(reportedCorrupt).containsExactly(KEY);
     }
 
     @ParameterizedTest

@@ -29,6 +29,9 @@ abstract class RowsFixture {
     final ManualDisk disk = new ManualDisk();
     final FakeLoop loop = new FakeLoop();
     final List<NodeEvent> events = new ArrayList<>();
+    final List<Key> reportedCorrupt = new ArrayList<>();
+    /** Takes effect at the next restart. */
+    FormatGuard format = PlainRows.FIRST_FORMAT;
     Rows rows = restart(1 << 20);
 
     static List<Key> keys(int count) {
@@ -57,7 +60,7 @@ abstract class RowsFixture {
     }
 
     final Rows restart(long cacheBytes) {
-        Rows started = new Rows(disk, ceiling(), cacheBytes, events::add);
+        Rows started = new Rows(disk, ceiling(), cacheBytes, format, reportedCorrupt::add, events::add);
         started.start(problem -> assertThat(problem).isEmpty());
         return started;
     }

@@ -260,7 +260,7 @@ class RowsTest extends RowsFixture {
 
     @Test
     void theRowsAreFullOrBehindWhenTheirWatchedDiskIs() {
-        rows = new Rows(new WatchedDisk(disk, loop, Duration.ofMinutes(1)), ceiling(), 1, events::add);
+        rows = PlainRows.of(new WatchedDisk(disk, loop, Duration.ofMinutes(1)), ceiling(), 1, events::add);
         assertThat(rows.isFull()).isFalse();
         disk.fillUp();
         assertThat(rows.isFull()).isTrue();

@@ -32,7 +32,8 @@ public final class StorageCases extends RowsFixture {
     public static Optional<Boolean> storesLockInOldFormat(long seed) {
         StorageCases replica = new StorageCases();
         NodeMetadata metadata = new NodeMetadata(replica.disk);
-        replica.rows.transactions().beforeStoring(() -> metadata.requirePermanent(Feature.TRANSACTIONS));
+        replica.format = FormatGuard.of(metadata, BodyTable.INLINE_BYTES);
+        replica.rows = replica.restart(1 << 20);
         StoredRecord value = record(1, "value");
         replica.store(new StoredRecord(value.header().lockedBy(new Version(seed, 1), 1), value.body()));
         NodeMetadata restarted = new NodeMetadata(replica.disk);

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 import io.kadmos.dht.channel.Channel;
+import io.kadmos.dht.channel.ChannelCallbacks;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Credentials;
 import io.kadmos.dht.channel.Keyring;
@@ -39,7 +40,7 @@ public final class Insider {
                 new SimulatedClock(world.scheduler(), 1, Duration.ZERO), thrown -> world.bug("the insider", thrown));
         channel = new Channel(ChannelSettings.DEFAULT,
                 new Credentials(Cluster.NAME, Id.ofNode(Cluster.NAME, "insider"), Keyring.insecure(Cluster.NAME)), loop,
-                world.network().open(ADDRESS, NO_MACHINE, loop), world.fork(), event -> {});
+                world.network().open(ADDRESS, NO_MACHINE, loop), world.fork(), ChannelCallbacks.reportingTo(_ -> {}));
         channel.start((from, message, addressing) -> responded(message));
     }
 

@@ -44,27 +44,25 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     /** The wall clocks of the other nodes, whether correct or not. */
     private final ClockOffsets wallClocks = new ClockOffsets(ClockOffsets.MAX_ROUND_TRIP);
     private final AgreedTime agreed;
+    /** Counts the other nodes that are members of slots; empty while no slot is known. */
+    private final Supplier<OptionalInt> otherMembers;
     /** The latest rejected HLC timestamps, by sender. Only nodes in the address book are included. */
     private final Map<Id, Long> refused = new LinkedHashMap<>();
     /** The nodes for which this node's HLC timestamps are too far ahead. */
     private final Set<Id> outrun = new LinkedHashSet<>();
 
-    private Supplier<OptionalInt> otherMembers = OptionalInt::empty;
     private OptionalInt others = OptionalInt.empty();
     private Duration countedAt = Duration.ZERO;
     /** How far the wall clock is from the median of all clocks, as last measured. */
     private Skew skew = Skew.NONE;
 
-    public ClusterTime(AddressBook book, Supplier<Moment> clock, UnaryOperator<Duration> sleeps) {
+    public ClusterTime(AddressBook book, Supplier<Moment> clock, UnaryOperator<Duration> sleeps,
+            Supplier<OptionalInt> otherMembers) {
         this.book = book;
         this.clock = clock;
         this.sleeps = sleeps;
+        this.otherMembers = otherMembers;
         this.agreed = new AgreedTime(clock.get());
-    }
-
-    /** Sets how to count the other nodes that are members of slots; empty while no slot is known. */
-    public void among(Supplier<OptionalInt> members) {
-        otherMembers = members;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.kadmos.dht.membership.peer;
 
+import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.kademlia.LookupDriver;
@@ -17,9 +19,10 @@ import io.kadmos.dht.storage.NodeMetadata;
  * @param metadata the persistent node metadata, loaded before membership starts
  * @param datagramMessageBytes the size of the largest message that fits in one datagram, in bytes
  * @param profile this node's features and zone
+ * @param otherMembers counts the other nodes that are members of slots; empty while no slot is known
  */
 public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata,
-        RandomGenerator random, int datagramMessageBytes, NodeProfile profile) {
+        RandomGenerator random, int datagramMessageBytes, NodeProfile profile, Supplier<OptionalInt> otherMembers) {
 
     public Caller caller() {
         return network.caller();

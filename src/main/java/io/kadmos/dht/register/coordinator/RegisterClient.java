@@ -7,10 +7,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -86,52 +86,49 @@ public final class RegisterClient {
     private static final int MAX_THROTTLED_WRITES = 16;
 
     private final GatewayContext gateway;
-    private final QuorumReads reads = new QuorumReads(this::run, this::locks);
+    private final QuorumReads reads;
     private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
     private final int chunkReadsPerMember;
     private final KeyQueues queues;
     private final BulkWrites bulk;
     private final AsyncSemaphore throttled = new AsyncSemaphore(MAX_THROTTLED_WRITES);
-    private BooleanSupplier isExpiryBehind = () -> false;
+    private final BooleanSupplier isExpiryBehind;
     private final BooleanSupplier isRestored;
-    private @Nullable LockHandler locks;
-    private EarlyWrites earlyWrites = new EarlyWrites(_ -> false, _ -> false);
+    private final Supplier<LockHandler> locks;
+    private final EarlyWrites earlyWrites;
     private final Duration forgetAfter;
     /** The latest batch of updates for each key, until it ends. */
     private final Map<Key, UpdateBatch> batches = new HashMap<>();
 
     /**
-     * Creates the gateway of a node, and generates the random number for its ballots and versions (protocol.md R1).
+     * What a gateway needs from the rest of its node.
      *
      * @param isRestored whether the cluster has imported a backup of another cluster (protocol.md R24)
+     * @param earlyWrites decides which nodes get early ACCEPTs (protocol.md R27, R30)
+     * @param isExpiryBehind whether the number of concurrent writes with a TTL must be limited (protocol.md S3)
+     * @param locks handles the locks of transactions, and itself needs this gateway
+     * @param names the name of a node, for the causes of failures
      */
+    public record Environment(Supplier<TrustedTime> time, BooleanSupplier isRestored, EarlyWrites earlyWrites,
+            BooleanSupplier isExpiryBehind, Supplier<LockHandler> locks, Function<Id, Optional<String>> names) {}
+
+    /** Creates the gateway of a node, and generates the random number for its ballots and versions (protocol.md R1). */
     public RegisterClient(SlotContext slots, SlotLocator locator, PreferredMembers members,
-            RegisterSettings settings, Supplier<TrustedTime> time, BooleanSupplier isRestored) {
-        this.isRestored = isRestored;
+            RegisterSettings settings, Environment node) {
+        this.isRestored = node.isRestored();
+        this.earlyWrites = node.earlyWrites();
+        this.isExpiryBehind = node.isExpiryBehind();
+        this.locks = node.locks();
+        this.reads = new QuorumReads(this::run, locks);
         this.gateway = new GatewayContext(slots.table(), locator, members, slots.clock(), slots.loop(),
                 slots.random(),
                 new RoundCount(slots.events()), slots.random().nextLong(),
                 new AsyncSemaphore(settings.largestValuesUnderWay()),
-                time, slots.events(), new FailureDiagnosis(slots.table(), members, slots.loop()));
+                node.time(), slots.events(), new FailureDiagnosis(slots.table(), members, slots.loop(), node.names()));
         this.forgetAfter = slots.settings().forgetAfter();
         this.queues = new KeyQueues();
         this.bulk = new BulkWrites(gateway);
         this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
-    }
-
-    /** Limits the number of concurrent writes with a TTL while a condition holds (protocol.md S3). */
-    public void throttleExpiringWritesWhile(BooleanSupplier isBehind) {
-        isExpiryBehind = isBehind;
-    }
-
-    /** Lets writes send early ACCEPTs to the nodes whose version understands them (protocol.md R27, R30). */
-    public void acceptEarlyAt(Predicate<Id> understandsAcceptIf, Predicate<Id> comparesRows) {
-        earlyWrites = new EarlyWrites(understandsAcceptIf, comparesRows);
-    }
-
-    /** Sets what handles the locks of transactions, which itself needs this gateway. */
-    public void handleLocksWith(LockHandler handler) {
-        locks = handler;
     }
 
     /** Whether writes need a timed chain, because the cluster has imported a backup (protocol.md R24). */
@@ -313,10 +310,6 @@ public final class RegisterClient {
         return gateway;
     }
 
-    private LockHandler locks() {
-        return Objects.requireNonNull(locks);
-    }
-
     /**
      * Runs an operation, and again after each lock that blocks it has been removed. It waits outside the key's queue,
      * which the removal needs.
@@ -330,7 +323,7 @@ public final class RegisterClient {
                 return;
             }
             deadline.traceContention();
-            locks().remove(key, lock, priority, deadline, removal -> {
+            locks.get().remove(key, lock, priority, deadline, removal -> {
                 if (removal instanceof LockHandler.Ending.Failed(var reason)) {
                     done.accept(Ending.failed(operation, reason));
                 } else {

@@ -79,7 +79,7 @@ public final class Rebalancing {
     private final List<SlotReconfiguration> running = new ArrayList<>();
     private @Nullable ClusterView seen;
     private @Nullable Timer nextCheck;
-    private Function<Id, Optional<StorageReport>> storage = _ -> Optional.empty();
+    private final Function<Id, Optional<StorageReport>> storage;
     private boolean isSoon;
     private int activating;
 
@@ -121,20 +121,17 @@ public final class Rebalancing {
      * Rebalancing on this node.
      *
      * @param wantsNewEpoch whether a slot needs a new epoch even with the same members
+     * @param storage the disk space of a node (protocol.md S4)
      */
     public Rebalancing(SlotContext context, Membership membership, Predicate<Slot> wantsNewEpoch,
-            OwnView own, PeerViews peers) {
+            OwnView own, PeerViews peers, Function<Id, Optional<StorageReport>> storage) {
         this.context = context;
         this.membership = membership;
         this.wantsNewEpoch = wantsNewEpoch;
         this.own = own;
         this.peers = peers;
+        this.storage = storage;
         this.proposer = context.random().nextLong();
-    }
-
-    /** Sets the source of the nodes' disk space, which is created after this class. */
-    public void useStorageReports(Function<Id, Optional<StorageReport>> reports) {
-        storage = reports;
     }
 
     /** Starts checking, until the loop ends. */

@@ -32,7 +32,8 @@ class ClusterTimeTest {
     private Moment now = new Moment(Duration.ZERO, NOW);
     private final AddressBook book = new AddressBook();
     private Duration slept = Duration.ZERO;
-    private final ClusterTime time = new ClusterTime(book, () -> now, _ -> slept);
+    private OptionalInt otherMembers = OptionalInt.empty();
+    private final ClusterTime time = new ClusterTime(book, () -> now, _ -> slept, () -> otherMembers);
 
     @ParameterizedTest
     @CsvSource({"-PT2M, 0", "PT23H, 0", "PT25H, 1"})
@@ -50,7 +51,7 @@ class ClusterTimeTest {
      */
     @Test
     void keepsPollingWhileTheAgreedTimeDiffersFromItsOwn() {
-        time.among(() -> OptionalInt.of(2));
+        otherMembers = OptionalInt.of(2);
         Instant far = NOW.plus(Duration.ofDays(200));
         bothOthersReport(far);
         assertThat(time.time()).contains(far);
@@ -67,14 +68,14 @@ class ClusterTimeTest {
         bothOthersReport(NOW);
         assertThat(time.time()).isEmpty();
 
-        time.among(() -> OptionalInt.of(others));
+        otherMembers = OptionalInt.of(others);
         assertThat(time.time().isPresent()).isEqualTo(areMost);
     }
 
     /** The machine was suspended for an hour while the response waited in its socket buffer. */
     @Test
     void aResponseRequestedBeforeAClockStepConfirmsNothing() {
-        time.among(() -> OptionalInt.of(1));
+        otherMembers = OptionalInt.of(1);
         report("other", NOW, Duration.ZERO);
 
         now = new Moment(Duration.ofSeconds(1), NOW.plus(Duration.ofHours(1)));
@@ -88,7 +89,7 @@ class ClusterTimeTest {
     @ParameterizedTest
     @CsvSource({"PT8H, PT8H, PT8H", "PT8H, PT0S, PT0S", "P365D, PT8H, PT8H", "-PT8H, PT8H, PT0S"})
     void aSingleNodeFollowsOnlyThePartOfAJumpThatItHasSlept(Duration jump, Duration sleep, Duration followed) {
-        time.among(() -> OptionalInt.of(0));
+        otherMembers = OptionalInt.of(0);
         assertThat(time.trusted().instant()).contains(NOW);
 
         now = new Moment(Duration.ZERO, NOW.plus(jump));
@@ -99,9 +100,9 @@ class ClusterTimeTest {
 
     @Test
     void nodesThatHaveSleptTogetherAgreeOnTheNewTimeAtOnce() {
-        ClusterTime other = new ClusterTime(book, () -> now, _ -> slept);
+        ClusterTime other = new ClusterTime(book, () -> now, _ -> slept, () -> otherMembers);
         Id peer = Key.of("peer").id();
-        List.of(time, other).forEach(each -> each.among(() -> OptionalInt.of(2)));
+        otherMembers = OptionalInt.of(2);
         time.reported(peer, other.pong(), Duration.ZERO);
         other.reported(peer, time.pong(), Duration.ZERO);
 

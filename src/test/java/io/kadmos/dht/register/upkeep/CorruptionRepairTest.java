@@ -27,7 +27,7 @@ class CorruptionRepairTest {
         node.holdCorrupt(KEY, value);
         trio.second.hold(KEY, value);
         trio.third.hold(KEY, value);
-        node.replica.rows().onCorruption(new CorruptionRepair(node.replica, node.gateway())::found);
+        node.onCorruption = new CorruptionRepair(node.replica, node.gateway())::found;
         node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS));
     }
 

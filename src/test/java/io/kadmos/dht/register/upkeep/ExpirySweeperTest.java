@@ -29,6 +29,7 @@ import io.kadmos.dht.register.WiredGateway;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.coordinator.write.EarlyWrites;
 
 class ExpirySweeperTest {
 
@@ -99,9 +100,8 @@ class ExpirySweeperTest {
     void writesWithATtlAreLimitedWhileASweepIsBehind() {
         ThreeReplicaFixture.keys(700).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
         List.of(trio.second, trio.third).forEach(member -> member.refused.add(Request.Prepare.class));
-        RegisterClient clients = trio.first.gateway();
         ExpirySweeper sweeper = new ExpirySweeper(trio.first.replica, trio.first.gateway(), trio, INTERVAL);
-        clients.throttleExpiringWritesWhile(sweeper::isBehind);
+        RegisterClient clients = trio.first.gateway(new EarlyWrites(_ -> false, _ -> false), sweeper::isBehind);
         sweeper.start();
         trio.pass(ofSeconds(16));
         List<WriteOutcome> outcomes = new ArrayList<>();

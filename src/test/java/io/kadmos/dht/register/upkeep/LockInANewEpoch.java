@@ -27,6 +27,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -43,7 +44,7 @@ public final class LockInANewEpoch {
         Slot slot = SlotSpace.DEFAULT.slotOf(key.id());
         ManualDisk disk = new ManualDisk();
         FakeLoop loop = new FakeLoop();
-        Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, _ -> {});
+        Rows rows = PlainRows.of(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
         table.adopt(new BootstrapRecord(List.of(self), 1, SlotSpace.DEFAULT));
         Ballot ballot = new Ballot(1, HybridClock.at(FakeLoop.NOW), 7);

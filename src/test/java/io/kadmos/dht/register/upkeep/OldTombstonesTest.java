@@ -35,6 +35,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -49,7 +50,7 @@ class OldTombstonesTest {
 
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
-    private final Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
+    private final Rows rows = PlainRows.of(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
     private final SlotTable table = new SlotTable(SELF, new SlotStates(disk), rows, new DiskTrust(SELF, 0));
     private final OldTombstones tombstones = new OldTombstones(table, rows, loop);
 
@@ -123,7 +124,7 @@ class OldTombstonesTest {
     /** Simulates the state after a restart, when no row is cached. */
     @Test
     void keepsAKeyThatIsWrittenAgainWhileItsTombstoneIsLookedUp() {
-        Rows started = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
+        Rows started = PlainRows.of(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
         StoredRecord again = tombstone(2);
         started.cover(again, () -> {});

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class RebalancingTest {
     private final Set<Member> abandoned = new HashSet<>();
     private final OwnView view = new OwnView(cluster.context, cluster.membership, _ -> false, abandoned::contains);
     private final Rebalancing rebalancing = new Rebalancing(cluster.context, cluster.membership, toRenew::contains,
-            view, new PeerViews(cluster.context, cluster.membership, view));
+            view, new PeerViews(cluster.context, cluster.membership, view), _ -> Optional.empty());
 
     @Test
     void theNearestMemberProposesAtItsSecondTick() {

@@ -26,8 +26,8 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
-import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 class ReconfigurationAcceptorTest {
@@ -155,7 +155,7 @@ class ReconfigurationAcceptorTest {
 
     private SlotTable table() {
         PromiseCeiling ceiling = new PromiseCeiling(new NodeMetadata(disk), new FakeLoop());
-        SlotTable adopted = new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
+        SlotTable adopted = new SlotTable(SELF, new SlotStates(disk), PlainRows.of(disk, ceiling, 1 << 20, event -> {}),
                 trust());
         adopted.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         return adopted;

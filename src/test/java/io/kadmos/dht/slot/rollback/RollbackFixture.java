@@ -33,6 +33,7 @@ import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -63,7 +64,7 @@ final class RollbackFixture {
         HybridClock clock = new HybridClock(0);
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop,
                 SlotSettings.DEFAULT.forgetAfter());
-        Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
+        Rows rows = PlainRows.of(disk, ceiling, 1 << 20, event -> {});
         table = new SlotTable(SELF, new SlotStates(disk), rows, trust);
         MemberCalls calls = new MemberCalls(this::call, loop, node -> Optional.of(new Contact(node, ANYWHERE)));
         SlotContext context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1),

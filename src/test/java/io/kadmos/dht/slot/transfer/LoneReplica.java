@@ -30,6 +30,7 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PlainRows;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -58,7 +59,7 @@ public final class LoneReplica {
         HybridClock clock = new HybridClock(0);
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop,
                 SlotSettings.DEFAULT.forgetAfter());
-        Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
+        Rows rows = PlainRows.of(disk, ceiling, 1 << 20, event -> {});
         DiskTrust trust = new DiskTrust(SELF, 0);
         trust.seen(OTHER, 0);
         trust.trustAsSoleReplica();

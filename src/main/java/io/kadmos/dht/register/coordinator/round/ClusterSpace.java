@@ -5,9 +5,6 @@ import io.kadmos.dht.id.Id;
 /** What a node knows about the disk space of the live nodes, including itself (protocol.md S2). Event loop only. */
 public interface ClusterSpace {
 
-    /** The knowledge of a node that has no reports. */
-    ClusterSpace UNKNOWN = new ClusterSpace() {};
-
     /** Whether another node's latest report says that its disk is full. */
     default boolean isFull(Id node) {
         return false;

@@ -44,7 +44,8 @@ public final class FailureDiagnosis {
     private final EventLoop loop;
     /** The latest rejection by each member. The key that was rejected last comes last. */
     private final SequencedMap<Key, Map<Member, Rejection>> rejections = new LinkedHashMap<>();
-    private Function<Id, Optional<String>> names = _ -> Optional.empty();
+    /** The source of node names. An ID stands for an unknown name. */
+    private final Function<Id, Optional<String>> names;
 
     private enum Kind {
         CORRUPT, INACTIVE, BUSY, PREEMPTED
@@ -54,16 +55,13 @@ public final class FailureDiagnosis {
     private record Rejection(Kind kind, Duration first, Duration latest) {}
 
     /** Observes all requests that are sent through {@code members}. */
-    public FailureDiagnosis(SlotTable table, PreferredMembers members, EventLoop loop) {
+    public FailureDiagnosis(SlotTable table, PreferredMembers members, EventLoop loop,
+            Function<Id, Optional<String>> names) {
         this.table = table;
         this.members = members;
         this.loop = loop;
+        this.names = names;
         members.reportTo(this);
-    }
-
-    /** Sets the source of node names. An ID stands for an unknown name. */
-    public void useNames(Function<Id, Optional<String>> known) {
-        names = known;
     }
 
     void observe(Member member, Key key, CallResult result) {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
@@ -42,25 +43,33 @@ public final class PreferredMembers {
     private final Predicate<Id> suspected;
     private final Predicate<Id> isInOwnZone;
     private final Predicate<Id> understandsEndRound;
-    private ClusterSpace space = ClusterSpace.UNKNOWN;
+    private final Supplier<ClusterSpace> space;
     private @Nullable FailureDiagnosis diagnosis;
+
+    /**
+     * What this node knows about other nodes.
+     *
+     * @param suspected whether a node has been silent
+     * @param isInOwnZone whether a node is in this node's zone, where traffic is faster and usually free
+     * @param understandsEndRound whether another node's version has the request {@link Request.EndRound}
+     * @param space the source of the nodes' disk space, which is created after the gateway
+     */
+    public record Peers(Predicate<Id> suspected, Predicate<Id> isInOwnZone, Predicate<Id> understandsEndRound,
+            Supplier<ClusterSpace> space) {}
 
     /**
      * Reaches members through {@code calls}.
      *
      * @param rpc provides the round-trip times of other nodes
-     * @param suspected whether a node has been silent
-     * @param isInOwnZone whether a node is in this node's zone, where traffic is faster and usually free
-     * @param understandsEndRound whether another node's version has the request {@link Request.EndRound}
      */
-    public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Predicate<Id> suspected,
-            Predicate<Id> isInOwnZone, Predicate<Id> understandsEndRound) {
-        this.understandsEndRound = understandsEndRound;
-        this.isInOwnZone = isInOwnZone;
+    public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Peers peers) {
         this.self = self;
         this.calls = calls;
         this.rpc = rpc;
-        this.suspected = suspected;
+        this.suspected = peers.suspected();
+        this.isInOwnZone = peers.isInOwnZone();
+        this.understandsEndRound = peers.understandsEndRound();
+        this.space = peers.space();
     }
 
     /**
@@ -73,14 +82,9 @@ public final class PreferredMembers {
         return ranked;
     }
 
-    /** Sets the source of the members' disk space, which itself depends on the gateway. */
-    public void use(ClusterSpace known) {
-        space = known;
-    }
-
     /** What this node knows about the members' disk space. */
     public ClusterSpace space() {
-        return space;
+        return space.get();
     }
 
     /**
@@ -89,13 +93,13 @@ public final class PreferredMembers {
      */
     public List<Member> fullFirst(Configuration configuration) {
         List<Member> ranked = fastestFirst(configuration);
-        ranked.sort(Comparator.comparing(member -> !(space.isFull(member.node()) && rank(member.node()) < OVERDUE)));
+        ranked.sort(Comparator.comparing(member -> !(space().isFull(member.node()) && rank(member.node()) < OVERDUE)));
         return ranked;
     }
 
     /** Whether another member has reported a full disk. */
     public boolean hasFullMember(Configuration configuration) {
-        return configuration.members().stream().anyMatch(member -> space.isFull(member.node()));
+        return configuration.members().stream().anyMatch(member -> space().isFull(member.node()));
     }
 
     private int compare(Member one, Member other) {

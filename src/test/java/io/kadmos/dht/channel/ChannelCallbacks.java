@@ -1,0 +1,16 @@
+package io.kadmos.dht.channel;
+
+import java.util.function.Consumer;
+
+import io.kadmos.dht.event.NodeEvent;
+
+/** Creates the callbacks of channels that belong to no node. */
+public final class ChannelCallbacks {
+
+    private ChannelCallbacks() {}
+
+    /** Callbacks that only report events. The channel probes no path. */
+    public static Channel.Callbacks reportingTo(Consumer<NodeEvent> events) {
+        return new Channel.Callbacks(events, _ -> {}, _ -> {}, _ -> false);
+    }
+}

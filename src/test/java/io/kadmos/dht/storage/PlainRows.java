@@ -1,0 +1,19 @@
+package io.kadmos.dht.storage;
+
+import java.util.function.Consumer;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.runtime.Disk;
+
+/** Creates rows for tests that concern neither the format of the disk nor the repair of corrupt rows. */
+public final class PlainRows {
+
+    /** Keeps every value in its row, and never changes the format. */
+    public static final FormatGuard FIRST_FORMAT = new FormatGuard(BodyTable.INLINE_BYTES, () -> false, () -> {});
+
+    private PlainRows() {}
+
+    public static Rows of(Disk disk, PromiseCeiling ceiling, long cacheBytes, Consumer<NodeEvent> events) {
+        return new Rows(disk, ceiling, cacheBytes, FIRST_FORMAT, _ -> {}, events);
+    }
+}
