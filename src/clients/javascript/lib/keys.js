@@ -33,7 +33,9 @@ async function read(cluster, key, limits) {
 async function write(cluster, request) {
   const window = request.deadline ?? new Deadline(RETRY_WINDOW);
   const headers = /** @type {Json} */ ({ 'Idempotency-Key': randomUUID(), ...request.headers });
-  const reply = await cluster.send({ ...request, headers, isWrite: true, accept: [412], proof: 'Kadmos-Replicas',
+  // A delete leaves no version, and no replica stores the same bytes for a write-once key again.
+  const proof = request.method === 'PUT' ? 'Kadmos-Version' : 'Kadmos-Replicas';
+  const reply = await cluster.send({ ...request, headers, isWrite: true, accept: [412], proof,
     firstTimeout: request.method === 'POST' ? Infinity : FIRST_WRITE }); // the retry of an addition can lose the sum
   if (reply.status === 412) throw reply.error(reply.followsUnknown && (!headers['If-Match'] || window.hasPassed()));
   return reply;

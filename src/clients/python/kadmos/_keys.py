@@ -37,7 +37,9 @@ def read(cluster: Cluster, key: str, request: Request | None = None) -> Entry | 
 
 def write_request(method: str, path: str, headers: dict[str, str | None], body: bytes = b"") -> Request:
     once = {"Idempotency-Key": str(uuid.uuid4()), **headers}
-    request = Request(method, path, once, body, is_write=True, accept=[412], proof="Kadmos-Replicas")
+    # A delete leaves no version, and no replica stores the same bytes for a write-once key again.
+    proof = "Kadmos-Version" if method == "PUT" else "Kadmos-Replicas"
+    request = Request(method, path, once, body, is_write=True, accept=[412], proof=proof)
     if method != "POST":  # the retry of an addition can lose the sum
         request.first_timeout = FIRST_WRITE
     return request
