@@ -113,6 +113,8 @@ class Call {
   hasTlsFailed = false;
   hasReply = false;
   retryAfter = 0;
+  /** For the node of an abandoned short attempt. */
+  owedSeconds = 0;
   hasPermit = false;
 
   /**
@@ -136,13 +138,14 @@ class Call {
       if (reply) return reply;
       signal?.throwIfAborted();
       this.cluster.preferred = (preferred + attempts) % nodes.length;
-      if (attempts % nodes.length > 0) continue;
+      if (attempts < nodes.length && !this.deadline.hasPassed()) continue;
       if (this.hasTlsFailed) throw this.error('/client/tls');
       if (this.tooOld.size === nodes.length) throw this.error('/client/node-too-old');
       const seconds = Math.max(this.retryAfter, delay * (1 + Math.random()) / 2);
       this.release();
       await pause(Math.min(seconds, this.deadline.remaining()), signal);
-      [delay, this.retryAfter] = [Math.min(2 * delay, 1), 0];
+      [attempts, delay, this.retryAfter] = [0, Math.min(2 * delay, 1), 0];
+      this.extendForFullAttempt();
       await this.acquire();
     }
     // The time may suffice without a short attempt.
@@ -156,6 +159,13 @@ class Call {
     await this.acquire();
     const seconds = Math.max(sinceCall.remaining(), this.permits.respondedAt.plus(retryFor).remaining());
     this.deadline = new Deadline(Math.min(seconds, this.deadline.remaining()));
+  }
+
+  /** The node of an abandoned attempt begins the next round, and gets the time that it would have had. */
+  extendForFullAttempt() {
+    const seconds = Math.max(this.deadline.remaining(), this.owedSeconds);
+    this.deadline = new Deadline(Math.min(seconds, this.request.deadline?.remaining() ?? Infinity));
+    this.owedSeconds = 0;
   }
 
   async acquire() {
@@ -210,15 +220,17 @@ class Call {
     const isNew = this.suspects.delete(node) || this.tooOld.has(node);
     // The connection to an unavailable node is replaced, unless another URL may still serve the call.
     const closesAfter = this.cluster.nodes.length === 1 || this.failures.has(node.url) ? UNAVAILABLE : [];
+    const seconds = Math.max(0.001, Math.min(patience, this.deadline.remaining()));
     try {
       const reply = await node.exchange({ ...this.request, path: targetOf(this.request), headers, firstTimeout },
-        Math.max(0.001, Math.min(patience, this.deadline.remaining())), { isNew, closesAfter });
+        seconds, { isNew, closesAfter });
       if (closesAfter.includes(reply.status)) this.suspects.add(node);
       return reply;
     } catch (error) {
       if (!(error instanceof Broken)) throw error;
       if (!this.request.signal?.aborted) node.closeIdle();
       this.mayBeApplied ||= isWrite && error.mayHaveArrived;
+      if (error.isAbandoned) this.owedSeconds = seconds;
       this.hasTlsFailed ||= error.hasTlsFailed;
       this.failures.set(node.url, error.message);
       return undefined;

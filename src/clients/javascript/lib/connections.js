@@ -71,6 +71,9 @@ class Reply {
 
 /** An exchange without a complete response. */
 class Broken extends Error {
+  /** Whether a shortened attempt has ended before the response began. */
+  isAbandoned = false;
+
   /**
    * @param {unknown} cause
    * @param {import('node:net').Socket | null} socket
@@ -179,7 +182,8 @@ class Node {
       outgoing.destroy();
       if (error instanceof KadmosError) throw error;
       const cause = silence ? `the node was silent for ${silence.toFixed(1)} seconds` : error;
-      throw new Broken(cause, outgoing.socket, wasConnected);
+      const isAbandoned = silence > 0 && silence < timeout;
+      throw Object.assign(new Broken(cause, outgoing.socket, wasConnected), { isAbandoned });
     } finally {
       clearTimeout(timer);
     }

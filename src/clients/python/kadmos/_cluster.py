@@ -7,6 +7,7 @@ import random
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
+from socket import timeout as SocketTimeout
 
 from ._cancellation import Cancellation
 from ._connections import BROKEN, Connection, Node, Response, is_certificate_rejected, tls_advice
@@ -103,6 +104,8 @@ class _Call:
         self.permits = request.permits or cluster.calls.get()
         self.deadline = request.deadline or Deadline.after(math.inf)
         self.first_timeout = request.first_timeout if len(request.body) <= UNQUEUED_BYTES else math.inf
+        self.full_timeout = 0.0  # of an attempt that is shortened, until its response begins
+        self.owed_seconds = 0.0  # for the node of an abandoned short attempt
         self.may_be_applied = False
         self.failures: dict[str, str] = {}
         self.suspects: set[Node] = set()  # their idle connections may all lead to the machine that has failed
@@ -122,6 +125,7 @@ class _Call:
                 seconds = max(self.retry_after, random.uniform(pause / 2, pause))
                 self.request.cancellation.sleep(min(seconds, self.deadline.remaining()))
                 pause, self.retry_after = min(2 * pause, 1), 0
+                self.extend_for_full_attempt()
                 self.acquire(permit)
         if self.first_timeout < math.inf and not self.has_response:  # the time may suffice without a short attempt
             self.cluster.slow_until = Deadline.after(SLOW_SECONDS)
@@ -134,6 +138,12 @@ class _Call:
         seconds = self.cluster.retry_for if self.request.retry_for is None else self.request.retry_for
         end = max(called_at, self.permits.responded_at).plus(seconds)
         self.deadline = Deadline.after(min(end.remaining(), self.deadline.remaining()))
+
+    def extend_for_full_attempt(self) -> None:
+        """The node of an abandoned attempt begins the next round, and gets the time that it would have had."""
+        seconds = max(self.deadline.remaining(), self.owed_seconds)
+        limit = self.request.deadline or Deadline.after(math.inf)
+        self.deadline, self.owed_seconds = Deadline.after(min(seconds, limit.remaining())), 0
 
     def acquire(self, permit: ExitStack) -> None:
         if not self.permits.acquire(permit, self.deadline.remaining(), is_retry=bool(self.failures)):
@@ -162,6 +172,8 @@ class _Call:
             raise
         except BROKEN as error:
             self.request.cancellation.check()
+            if isinstance(error, SocketTimeout):
+                self.owed_seconds = max(self.owed_seconds, self.full_timeout)
             node.close()  # behind a load balancer, the idle connections may all lead to the same machine
             advice = tls_advice(error)
             self.has_tls_failed |= advice is not None
@@ -201,6 +213,7 @@ class _Call:
         timeout = max(0.001, min(timeout, self.deadline.remaining()))
         is_short = not self.failures and self.cluster.slow_until.has_passed()
         until_response = min(timeout, self.first_timeout) if is_short else timeout
+        self.full_timeout = timeout if until_response < timeout else 0
         with ExitStack() as cleanup:
             connection = node.connect(until_response, is_new=node in self.suspects or node in self.too_old)
             cleanup.callback(connection.http.close)
@@ -210,6 +223,7 @@ class _Call:
                 response = node.exchange(connection.http, request.method, request.target(), sent, request.body)
                 cleanup.callback(response.close)
                 socket.settimeout(timeout)
+                self.full_timeout = 0
                 if requested_at.plus(self.first_timeout).has_passed():
                     self.cluster.slow_until = Deadline.after(SLOW_SECONDS)
                 response.node, response.requested_at, response.follows_unknown = node, requested_at, self.may_be_applied

@@ -34,6 +34,7 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
                 started("aLockWithAShortWaitTriesAnotherNode", this::aLockWithAShortWaitTriesAnotherNode),
                 started("aSlowClusterGetsOneExtraRequest", this::aSlowClusterGetsOneExtraRequest),
                 started("aSlowClusterServesAShortRetryTime", this::aSlowClusterServesAShortRetryTime),
+                started("aSlowNodeGetsAFullAttemptAfterASilentOne", this::aSlowNodeGetsAFullAttemptAfterASilentOne),
                 started("theRetryOfAShortAttemptPassesQueuedCalls", this::theRetryOfAShortAttemptPassesQueuedCalls),
                 started("otherCallsAndAReleaseWaitForASlowNode", this::otherCallsAndAReleaseWaitForASlowNode),
                 started("aMirrorLeavesASilentNodeBehindOneUrl", this::aMirrorLeavesASilentNodeBehindOneUrl),
@@ -94,11 +95,14 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
     private void aSlowClusterServesAShortRetryTime(Run it) throws Exception {
         String url = it.proxy(0, respondingAfter(4, new AtomicInteger())).url();
         ClientDriver client = it.connect(Map.of("KADMOS_URL", url, "RETRY_FOR", "6"));
-        String result = "";
-        for (int tries = 0; tries < 6 && !result.equals("1"); tries++) {
-            result = client.run("put", "k", "v");
-        }
-        assertThat(result).isEqualTo("1");
+        assertThat(client.run("put", "k", "v")).isEqualTo("1");
+    }
+
+    /** The second node uses up the retry time. */
+    private void aSlowNodeGetsAFullAttemptAfterASilentOne(Run it) throws Exception {
+        String urls = it.proxy(0, respondingAfter(2, new AtomicInteger())).url() + ","
+                + it.proxy(1, Exchange::staySilent).url();
+        assertThat(it.connect(Map.of("KADMOS_URL", urls, "RETRY_FOR", "6")).run("get", "k")).isEqualTo("1");
     }
 
     private void theRetryOfAShortAttemptPassesQueuedCalls(Run it) throws Exception {
@@ -150,6 +154,10 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
         assertThat(client.run("await", it.key("k"), "v")).isEqualTo("v");
     }
 
+    /**
+     * Such a node is silent for 20 seconds, and only a longer silence shows that no timer of the client ends the
+     * stream. The scenarios with a slow cluster wait as long at the same time.
+     */
     private void aMirrorWaitsForTheHeartbeatOfAnOlderNode(Run it) throws Exception {
         AtomicInteger resumptions = new AtomicInteger();
         ClientDriver client = it.connect(it.proxy(0, exchange -> {
