@@ -45,6 +45,9 @@ function withValue(value, fields) {
  * The node waits for the lock, and a ticket keeps the client's place from one request to the next. A node before
  * version 0.7.0 cannot wait, so the client polls the key instead. A client with too many acquisitions sends those
  * without a permit as ordinary calls that do not wait, so that they still get a free lock.
+ *
+ * All requests up to a grant share one Idempotency-Key, so that a delayed copy cannot take the lock again after its
+ * release. The response may then be about any of them, so the TTL counts from the first.
  */
 class Acquisition {
   /** Whether the latest LOCK has asked the node to wait. */
@@ -101,11 +104,13 @@ class Acquisition {
 
   async requestUntilGranted() {
     const { key, request } = this;
-    for (let lateGrants = 0, isGranted = false; lateGrants < MAX_LATE_GRANTS;) {
+    for (let lateGrants = 0, isGranted = false, since = this.beginRequests(); lateGrants < MAX_LATE_GRANTS;) {
+      if (isGranted) since = this.beginRequests();
       this.isQueued = !isGranted && this.queuesFrom.hasPassed();
       /** @type {Reply} */
       const reply = await this.cluster.send(this.isQueued ? this.waiting({ ...request, accept: [400, 423] }) : request);
       isGranted = reply.status < 300;
+      reply.requestedAt = since;
       // If `wait` is not the cause of a 400, the plain LOCK reports it.
       if (reply.status === 400) this.queuesFrom = new Deadline(LONG_POLL);
       else if (reply.status === 423) await this.awaitNextRound(reply);
@@ -114,6 +119,12 @@ class Acquisition {
       else if (!this.isQueued) lateGrants++;
     }
     throw new KadmosError(`the ttl of ${key} must be longer, because the cluster needs over a third of it to respond`);
+  }
+
+  /** Draws a new Idempotency-Key, and returns the present time. */
+  beginRequests() {
+    this.request.headers = { ...this.request.headers, 'Idempotency-Key': randomUUID() };
+    return new Deadline(0);
   }
 
   /** Adds a wait, which leaves time to try another node. @type {(request: Request) => Request} */
@@ -146,7 +157,8 @@ class Acquisition {
   /** If this request fails too, the lock expires. */
   async release(seconds = 1) {
     const { body, permits } = this.request, path = keyPath(this.key), deadline = new Deadline(seconds);
-    await this.cluster.send({ method: 'UNLOCK', path, body, accept: [423], permits, deadline }).catch(() => {});
+    await this.cluster.send({ method: 'UNLOCK', path, headers: { 'Idempotency-Key': randomUUID() }, body,
+      accept: [423], permits, deadline }).catch(() => {});
   }
 }
 

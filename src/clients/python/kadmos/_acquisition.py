@@ -34,6 +34,9 @@ class Acquisition:
 
     A node before version 0.7.0 cannot wait, so the client polls the key instead. A client with too many
     acquisitions sends those without a permit as ordinary calls that do not wait, so that they still get a free lock.
+
+    All requests up to a grant share one Idempotency-Key, so that a delayed copy cannot take the lock again after its
+    release. The response may then be about any of them, so the TTL counts from the first.
     """
 
     def __init__(self, cluster: Cluster, key: str, ttl: float, wait: float, value: str | None) -> None:
@@ -67,8 +70,10 @@ class Acquisition:
         self.request.permits = Permits() if is_granted else None  # the requests need no second permit
 
     def request_until_granted(self) -> Response:
-        late_grants, is_granted = 0, False
+        late_grants, is_granted, since = 0, False, self.begin_requests()
         while late_grants < MAX_LATE_GRANTS:
+            if is_granted:
+                since = self.begin_requests()
             self.is_queued = not is_granted and self.queues_from.has_passed()
             request = self.waiting(replace(self.request, accept=[400, 423])) if self.is_queued else self.request
             response = self.cluster.send(request)
@@ -78,11 +83,17 @@ class Acquisition:
             elif response.status == 423:
                 self.await_next_round(response)
             # A node omits the fencing token of a write that many others have already followed.
-            elif "Kadmos-Fence" in response.headers and not response.requested_at.plus(self.ttl / 3).has_passed():
+            elif "Kadmos-Fence" in response.headers and not since.plus(self.ttl / 3).has_passed():
+                response.requested_at = since
                 return response
             elif not self.is_queued:
                 late_grants += 1
         raise failure(f"the ttl of {self.key} must be longer, because the cluster needs over a third of it to respond")
+
+    def begin_requests(self) -> Deadline:
+        """Draws a new Idempotency-Key, and returns the present time."""
+        self.headers["Idempotency-Key"] = str(uuid.uuid4())
+        return Deadline.after(0)
 
     def waiting(self, request: Request) -> Request:
         """Adds a wait, which leaves time to try another node."""
@@ -119,7 +130,8 @@ class Acquisition:
             timer.start()
 
     def release(self, seconds: float = 1) -> None:
-        request = Request("UNLOCK", key_path(self.key), body=self.request.body, accept=[423], timeout=1)
+        once = {"Idempotency-Key": str(uuid.uuid4())}
+        request = Request("UNLOCK", key_path(self.key), once, self.request.body, accept=[423], timeout=1)
         request.permits, request.deadline = self.request.permits, Deadline.after(seconds)
         try:
             self.cluster.send(request)

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * place from one request to the next. A node before version 0.7.0 cannot wait, so the client polls the key instead. A
  * client with too many acquisitions sends those without a permit as ordinary calls that do not wait, so that they still
  * get a free lock.
+ *
+ * <p>
+ * All requests up to a grant share one {@code Idempotency-Key}, so that a delayed copy cannot take the lock again after
+ * its release. The response may then be about any of them, so the TTL counts from the first.
  *
  * <p>
  * If the requests fail after the lock may have been granted, the lock is released, because nobody else would do so
@@ -36,6 +41,10 @@ final class Acquisition {
     private final Request.Body holder;
     private final @Nullable Runnable waiting;
     private Deadline requestedAt;
+    /** Null until the first request, and after each grant. */
+    private @Nullable String idempotencyKey;
+    /** When the first request with that key was sent. */
+    private Deadline firstRequestedAt;
     /** From when to ask the node to wait. After a rejection, the node may be upgraded or replaced by another. */
     private Deadline queuesFrom;
     private Deadline nextRound = Deadline.after(Duration.ZERO);
@@ -77,6 +86,7 @@ final class Acquisition {
         this.waiting = waiting;
         this.holder = claim.newBody();
         this.requestedAt = nodes.deadlineAfter(Duration.ZERO);
+        this.firstRequestedAt = requestedAt;
         this.queuesFrom = wait.hasPassed() ? Deadline.never() : requestedAt;
     }
 
@@ -111,7 +121,7 @@ final class Acquisition {
             Outcome outcome = nodes.resume(this::request, this::read);
             hasAbandonedAttempt = --openAttempts > 0;
             if (outcome instanceof Grant grant) {
-                if (!requestedAt.plus(claim.ttl().dividedBy(3)).hasPassed()) {
+                if (!grant.requestedAt().plus(claim.ttl().dividedBy(3)).hasPassed()) {
                     return Optional.of(grant);
                 }
                 lateGrants += isQueued ? 0 : 1;
@@ -148,13 +158,18 @@ final class Acquisition {
     /** A cancelled request that waits does not linger, because only its disconnection ends the wait at the node. */
     private Request request() {
         requestedAt = nodes.deadlineAfter(Duration.ZERO);
+        if (idempotencyKey == null) {
+            idempotencyKey = UUID.randomUUID().toString();
+            firstRequestedAt = requestedAt;
+        }
         openAttempts++;
         isQueued = !isGranted && queuesFrom.hasPassed();
         Request request = isQueued
                 ? waitingRequest("LOCK", waiting != null && refusal == null ? Duration.ZERO : LONG_POLL)
                 : timedRequest("LOCK", Duration.ZERO).lingering();
         return request.parameter("lease", "").parameter("ttl", Request.text(claim.ttl()))
-                .header("Kadmos-Ticket", ticket).header("Content-Type", claim.contentType()).body(holder);
+                .header("Idempotency-Key", idempotencyKey).header("Kadmos-Ticket", ticket)
+                .header("Content-Type", claim.contentType()).body(holder);
     }
 
     private Request waitingRequest(String method, Duration longest) {
@@ -186,13 +201,14 @@ final class Acquisition {
         String id = response.confirmedBy("Kadmos-Version").header("Kadmos-Lease");
         String fence = response.header("Kadmos-Fence");
         isGranted = true;
+        idempotencyKey = null;
         if (id == null) { // such a node has granted a plain lock
             throw new Response.TooOld("a renewing lock");
         }
         if (fence == null) { // a node omits the token of a write that many others have already followed
             throw new IOException("the response has no fencing token");
         }
-        return new Grant(id, Long.parseLong(fence), requestedAt);
+        return new Grant(id, Long.parseLong(fence), firstRequestedAt);
     }
 
     /** A proxy may hide the disconnection from the node, which can then grant the lock until the wait is over. */
@@ -209,7 +225,7 @@ final class Acquisition {
     /** The body names this holder, so the request cannot release the lock of another one. */
     private void release(Consumer<ClientFailure> failed) {
         try {
-            nodes.sendDespiteCancellation(Request.ofKey("UNLOCK", claim.key()).body(holder),
+            nodes.sendDespiteCancellation(Request.ofKey("UNLOCK", claim.key()).idempotent().body(holder),
                     response -> response.status() == 423 || response.successful().status() > 0);
         } catch (ClientFailure failure) {
             failed.accept(failure);
