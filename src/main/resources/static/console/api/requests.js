@@ -1,6 +1,6 @@
 // Sends the viewer's requests, with the console's token.
 
-import { ROOT, pathOf, readAtMost, send } from '../common/api.js';
+import { ROOT, idempotent, pathOf, readAtMost, send } from '../common/api.js';
 import { confirmed } from '../common/confirm.js';
 
 const MAX_SHOWN_BYTES = 1024 ** 2;
@@ -33,7 +33,7 @@ export function sender(operations) {
 
 /** If this write is rejected, the response to the example itself shows what the token or the key lacks. */
 function createIfAbsent(path, { contentType, text }) {
-  return send(`${path}?ttl=1h`, { method: 'PUT', headers: { 'Content-Type': contentType, 'If-None-Match': '*' }, body: text });
+  return send(`${path}?ttl=1h`, { method: 'PUT', headers: { ...idempotent(), 'Content-Type': contentType, 'If-None-Match': '*' }, body: text });
 }
 
 /** The viewer waits for a whole body, but an event stream never ends. A part is shown as text, never offered as a file. */

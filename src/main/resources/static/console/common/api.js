@@ -32,6 +32,14 @@ function headers(more = {}) {
   return token ? { ...more, Authorization: `Bearer ${token}` } : more;
 }
 
+/**
+ * The header that makes the cluster apply a write once, because a browser repeats a request whose connection breaks.
+ * crypto.randomUUID exists only in a secure context.
+ */
+export function idempotent() {
+  return { 'Idempotency-Key': crypto.getRandomValues(new Uint32Array(4)).join('-') };
+}
+
 /** Sends a request. Error responses are returned, not thrown. */
 export async function send(path, options = {}) {
   const token = sessionStorage.getItem(TOKEN);

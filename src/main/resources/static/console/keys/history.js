@@ -1,6 +1,6 @@
 // The earlier values of the selected key, if a policy keeps them.
 
-import { get, pathOf, send, succeeded, timeOf } from '../common/api.js';
+import { get, idempotent, pathOf, send, succeeded, timeOf } from '../common/api.js';
 import { confirmed } from '../common/confirm.js';
 import { element, make } from '../common/dom.js';
 import { advice, plain, size } from '../common/words.js';
@@ -45,7 +45,7 @@ export class History {
   async revert(key, entry, written) {
     if (await confirmed(`Revert ${plain(key)}?`, `The key gets its value of ${written}. The present value joins the history.`, 'Revert')) {
       try {
-        await succeeded(await send(pathOf(entry.key), { method: 'COPY', headers: { Destination: pathOf(key) } }));
+        await succeeded(await send(pathOf(entry.key), { method: 'COPY', headers: { ...idempotent(), Destination: pathOf(key) } }));
         this.onReverted();
       } catch (problem) {
         this.note('bad', `Reverting failed. ${advice(problem)}`);

@@ -1,6 +1,6 @@
 // Reads and writes a value so that an edit changes nothing but what the user has typed.
 
-import { AS_STORED, pathOf, readAtMost, send, succeeded } from '../common/api.js';
+import { AS_STORED, idempotent, pathOf, readAtMost, send, succeeded } from '../common/api.js';
 
 const MAX_LOADED_BYTES = 1024 ** 2;
 const MAX_RELEASE_ATTEMPTS = 10;
@@ -110,13 +110,13 @@ export async function write({ key, text, type, ttl }, original, version) {
   await succeeded(await send(pathOf(key) + (ttl && `?ttl=${encodeURIComponent(ttl)}`), {
     method: 'PUT',
     body: new Blob([encode(text, original)]),
-    headers: { ...type && { 'Content-Type': type }, ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } },
+    headers: { ...idempotent(), ...type && { 'Content-Type': type }, ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } },
   }));
 }
 
 /** Deletes a value. Throws an error with the status 412 if the key has another version by now. */
 export async function remove({ key, version }) {
-  await succeeded(await send(pathOf(key), { method: 'DELETE', headers: { 'If-Match': version } }));
+  await succeeded(await send(pathOf(key), { method: 'DELETE', headers: { ...idempotent(), 'If-Match': version } }));
 }
 
 export function isLock(contentType) {

@@ -1,6 +1,6 @@
 // Uploads and downloads a file, with a progress bar.
 
-import { AS_STORED, pathOf, transfer } from '../common/api.js';
+import { AS_STORED, idempotent, pathOf, transfer } from '../common/api.js';
 import { element, make } from '../common/dom.js';
 import { plain, sentence, size } from '../common/words.js';
 
@@ -21,7 +21,7 @@ export class Transfer {
    * @param version of the value to replace, whose expiry is kept; null if the key must be absent
    */
   async upload(key, file, version) {
-    const more = { 'Content-Type': file.type || 'application/octet-stream', ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } };
+    const more = { ...idempotent(), 'Content-Type': file.type || 'application/octet-stream', ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } };
     return await this.run(key, version ? '?ttl=keep' : '', { file, more }, 'Uploaded') !== null;
   }
 
