@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 import io.kadmos.cli.common.Failure;
@@ -79,15 +80,21 @@ final class PrefixDelete {
         } while (after != null && !KeyListing.isPastBound(after, bounds.before));
     }
 
-    /** A key that fails in the batch gets a request of its own, with the usual retries and error message. */
+    /**
+     * A key that fails in the batch gets a request of its own, with the usual retries and error message. All deletes of
+     * a key have the same idempotency key, so that a delayed copy cannot delete a later value.
+     */
     private void delete(List<String> batch) {
         if (batch.isEmpty()) {
             return;
         }
-        byte[] body = batch.stream().map(key -> new Json().put("delete", key) + "\n").collect(Collectors.joining())
-                .getBytes(StandardCharsets.UTF_8);
+        String idempotencyKey = UUID.randomUUID().toString();
+        byte[] body = batch.stream()
+                .map(key -> new Json().put("delete", key).put("idempotencyKey", idempotencyKey) + "\n")
+                .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8);
+        Request request = new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body));
         Set<String> remaining = new LinkedHashSet<>(batch);
-        nodes.send(new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body)).slow(),
+        nodes.send(request.withIdempotencyKeys().slow(),
                 response -> {
                     BufferedReader results = response.lines(LINES);
                     for (String key : batch) {
@@ -99,7 +106,8 @@ final class PrefixDelete {
                     return true;
                 });
         for (String key : remaining) {
-            nodes.send(Request.ofKey("DELETE", key), response -> response.confirmedBy("Kadmos-Replicas").status());
+            nodes.send(Request.ofKey("DELETE", key).header("Idempotency-Key", idempotencyKey).withIdempotencyKeys(),
+                    response -> response.confirmedBy("Kadmos-Replicas").status());
             deleted++;
         }
     }
