@@ -105,6 +105,10 @@ record ImportEntry(String key, byte[] value, Json attributes, @Nullable String r
         }
     }
 
+    ImportEntry withoutValue() {
+        return of(key, new byte[0], attributes);
+    }
+
     private static ImportEntry refused(String key, String reason) {
         return new ImportEntry(key, new byte[0], new Json(), reason);
     }

@@ -69,23 +69,31 @@ final class ImportPass {
     }
 
     private void flush() {
-        List<ImportRequests.Result> results = mode == Mode.CHECKING ? requests.probe(batch) : requests.create(batch);
+        while (!batch.isEmpty()) {
+            List<ImportEntry> entries = List.copyOf(batch);
+            batch.clear();
+            send(entries);
+        }
+        batchKeys.clear();
+        batchBytes = 0;
+    }
+
+    /** An entry returns to the batch if its key changes between the comparison and the write. */
+    private void send(List<ImportEntry> entries) {
+        var results = mode == Mode.CHECKING ? requests.probe(entries) : requests.create(entries);
         List<ImportEntry> existing = new ArrayList<>();
-        for (int i = 0; i < batch.size(); i++) {
+        for (int i = 0; i < entries.size(); i++) {
             ImportRequests.Result result = results.get(i);
             if (result.status() != 412) {
-                count(batch.get(i), result);
+                count(entries.get(i), result);
             } else if (mode == Mode.CHECKING && !result.keyExists()) {
-                countChecked(batch.get(i), false);
+                countChecked(entries.get(i), false);
             } else {
-                existing.add(batch.get(i));
+                existing.add(entries.get(i));
             }
         }
         Iterator<ImportRequests.Stored> stored = requests.compare(existing).iterator();
         existing.forEach(entry -> resolve(entry, stored.next()));
-        batch.clear();
-        batchKeys.clear();
-        batchBytes = 0;
     }
 
     private void resolve(ImportEntry entry, ImportRequests.Stored stored) {
@@ -116,6 +124,8 @@ final class ImportPass {
         if (result.status() < 300) {
             imported++;
             compareExpiry(entry, result.expires());
+        } else if (result.status() == 412) {
+            batch.add(entry);
         } else {
             skip(entry, result.detail() + " (" + result.status() + ")");
         }

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,7 +24,8 @@ import io.kadmos.format.Json;
 
 /**
  * Sends the requests of an import in batches. A large value, and any line without a final result, gets a request of
- * its own, with the usual retries and error message. Every write has a condition, so it is safe to repeat.
+ * its own, with the usual retries and error message. All puts of one entry share an idempotency key, so that a delayed
+ * copy cannot create a key again after a delete.
  */
 record ImportRequests(Nodes nodes) {
 
@@ -34,7 +37,12 @@ record ImportRequests(Nodes nodes) {
     private static final Set<Integer> OF_KEY = Set.of(201, 204, 400, 403, 409, 412, 413);
 
     /** The result of a put. */
-    record Result(int status, String detail, boolean keyExists, boolean expires) {}
+    record Result(int status, String detail, boolean keyExists, boolean expires) {
+
+        boolean isConflict() {
+            return status == 412 && keyExists;
+        }
+    }
 
     /** How the stored value compares with that of the file. The version is null if the key is absent or unreadable. */
     record Stored(boolean isEqual, boolean expires, String contentType, @Nullable String version) {
@@ -46,29 +54,38 @@ record ImportRequests(Nodes nodes) {
 
     /** Has the node check each put. No key both exists and is absent, so nothing is written. */
     List<Result> probe(List<ImportEntry> entries) {
-        return putAllIfAbsent(entries, "*");
+        return putAllIfAbsent(entries, "*", null);
     }
 
+    /** Sends no put for a key that exists. A node does not remember a rejected put, so a delayed copy could succeed. */
     List<Result> create(List<ImportEntry> entries) {
-        return putAllIfAbsent(entries, null);
+        List<Result> probed = probe(entries.stream().map(ImportEntry::withoutValue).toList());
+        List<ImportEntry> absent = IntStream.range(0, entries.size()).filter(index -> !probed.get(index).isConflict())
+                .mapToObj(entries::get).toList();
+        Iterator<Result> created = putAllIfAbsent(absent, null, UUID.randomUUID().toString()).iterator();
+        return probed.stream().map(result -> result.isConflict() ? result : created.next()).toList();
     }
 
     Result replace(ImportEntry entry, String version) {
-        return put(entry, version, null);
+        return put(entry, version, null, UUID.randomUUID().toString());
     }
 
-    private List<Result> putAllIfAbsent(List<ImportEntry> entries, @Nullable String ifMatch) {
+    private List<Result> putAllIfAbsent(List<ImportEntry> entries, @Nullable String ifMatch,
+            @Nullable String idempotencyKey) {
         return send(entries,
                 entry -> new Json().put("put", entry.key()).putAll(entry.attributes()).put("ifMatch", ifMatch)
-                        .put("ifNoneMatch", "*").put("value", Base64.getEncoder().encodeToString(entry.value())),
+                        .put("ifNoneMatch", "*").put("idempotencyKey", idempotencyKey)
+                        .put("value", Base64.getEncoder().encodeToString(entry.value())),
                 (_, line) -> Optional.of(new Result((int) line.number("status"), line.text("detail"), line.has("etag"),
                         line.has("expiresAt")))
                         .filter(result -> OF_KEY.contains(result.status) && result.status != 413),
-                entry -> put(entry, ifMatch, "*"));
+                entry -> put(entry, ifMatch, "*", idempotencyKey));
     }
 
-    private Result put(ImportEntry entry, @Nullable String ifMatch, @Nullable String ifNoneMatch) {
-        Request request = Request.ofKey("PUT", entry.key()).idempotent().parameter("ttl", entry.attribute("ttl"))
+    private Result put(ImportEntry entry, @Nullable String ifMatch, @Nullable String ifNoneMatch,
+            @Nullable String idempotencyKey) {
+        Request request = Request.ofKey("PUT", entry.key()).parameter("ttl", entry.attribute("ttl"))
+                .header("Idempotency-Key", idempotencyKey).withIdempotencyKeys()
                 .header("If-Match", ifMatch).header("If-None-Match", ifNoneMatch)
                 .header("Content-Type", entry.attribute("contentType"))
                 .header("Content-Encoding", entry.attribute("contentEncoding"));
@@ -113,7 +130,8 @@ record ImportRequests(Nodes nodes) {
         if (!small.isEmpty()) {
             byte[] body = Request.utf8(
                     small.stream().map(index -> lineOf.apply(entries.get(index)) + "\n").collect(Collectors.joining()));
-            nodes.send(new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body)).slow(),
+            Request request = new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body));
+            nodes.send(request.withIdempotencyKeys().slow(),
                     response -> {
                         BufferedReader lines = response.lines(LINES);
                         for (int index : small) {
