@@ -190,6 +190,38 @@ final class ImportIT {
         assertThat(run(file).err()).contains(advice, "nothing was written").doesNotContain("no value");
     }
 
+    /** The key is app/named/1 in Base64, as after {@code jq '.kvs | map({key, value})'}. */
+    @Test
+    void warnsIfAFileFitsSeveralFormatsUnlessItsFormatIsNamed() throws IOException {
+        String file = "[{\"key\":\"YXBwL25hbWVkLzE=\",\"value\":\"aGk=\"}]";
+        assertThat(run(file).err()).contains("--format etcd", "Cannot store \"YXBwL25hbWVkLzE=\"");
+        assertThat(run(file, "--format=consul").err()).contains("Cannot store \"YXBw").doesNotContain("--format");
+        assertThat(run(file.replace("\"value", "\"flags\":0,\"value")).err()).doesNotContain("--format");
+        assertThat(run(file.replace("]", ",{\"key\":\"app/a\",\"value\":\"\"}]")).err()).doesNotContain("--format");
+
+        assertThat(run(file, "--format=etcd")).returns(0, Invocation::exitCode).returns("", Invocation::err);
+
+        assertThat(get("app/named/1").body()).isEqualTo("hi");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd   | app/f1 | {"key":"YXBwL2Yx","value":"aGk="}
+            etcd   | app/f2 | {"kvs":[{"key":"YXBwL2Yy","value":"aGk="}],"count":1}
+            consul | app/f3 | {"key":"app/f3","value":"aGk=","version":1}
+            consul | app/f4 | [{"Key":"app/f4","Value":"aGk="}]
+            batch  | app/f5 | {"put":"app/f5","text":"hi"}
+            """)
+    void readsAFileInTheNamedFormat(String format, String key, String file) throws IOException {
+        assertThat(run(file, "--format=" + (format.equals("batch") ? "etcd" : "batch")).err())
+                .contains("must be a string", "nothing was written");
+        assertThat(run(file, "--format=json").exitCode()).isEqualTo(Failure.USAGE);
+
+        run(file, "--format=" + format).succeeded();
+
+        assertThat(get(key).body()).isEqualTo("hi");
+    }
+
     @Test
     void selectsKeysAndRemovesTheirPrefix() throws IOException {
         String file = etcdKey("/app/moved/a") + etcdKey("app/moved/a") + etcdKey("/app/stays");

@@ -48,7 +48,7 @@ public final class ImportCommand implements Action {
         if (!Files.isRegularFile(path)) {
             throw new Failure(path + " must be an existing regular file, because it is read several times");
         }
-        ImportFile file = new ImportFile(path, overwrites);
+        ImportFile file = new ImportFile(path, overwrites, keys.format);
         ImportRequests requests = new ImportRequests(options.connect(terminal));
         verify(file, terminal);
         if (!skips && !isDryRun) {

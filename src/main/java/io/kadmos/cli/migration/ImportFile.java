@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -25,8 +26,9 @@ import io.kadmos.format.Json;
  * Reads the output of etcdctl or of Consul, or batch lines, one key at a time. The parser detects UTF-8 and UTF-16.
  *
  * @param requiresValues whether to refuse a range whose values are all empty, the only sign of {@code --keys-only}
+ * @param format the value of {@code --format}; null if the fields decide
  */
-record ImportFile(Path path, boolean requiresValues) {
+record ImportFile(Path path, boolean requiresValues, @Nullable String format) {
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(6 << 20).build()).build();
@@ -49,7 +51,7 @@ record ImportFile(Path path, boolean requiresValues) {
      * @throws IOException for any defect
      */
     long read(BiConsumer<ImportSource, Json> keys, DoubleConsumer progress) throws IOException {
-        boolean hasRanges = startsWithRange();
+        boolean hasRanges = startsWithRange() && (format == null || format.equals("etcd"));
         double size = Files.size(path);
         AtomicLong position = new AtomicLong();
         try (InputStream in = new ObservedStream(Files.newInputStream(path),
@@ -61,9 +63,9 @@ record ImportFile(Path path, boolean requiresValues) {
                 if (hasRanges) {
                     removed += readRange(parser, keys);
                 } else if (parser.isExpectedStartArrayToken()) {
-                    var _ = readArray(parser, key -> ImportSource.of(key, true), keys);
+                    var _ = readArray(parser, key -> ImportSource.of(key, true, format), keys);
                 } else {
-                    readKey(parser, key -> ImportSource.of(key, false), keys, etcdValues);
+                    readKey(parser, key -> ImportSource.of(key, false, format), keys, etcdValues);
                 }
             }
             requireValues(parser, etcdValues);

@@ -22,7 +22,10 @@ final class ImportKeys {
     /** Excludes paths such as /app/Key and app/host, which have only its characters, but encode no usual key. */
     private static final Pattern BASE64 = Pattern
             .compile("(?!(/[a-z][A-Za-z0-9/]*|[a-z]{2,}/[a-z0-9/]*)$)[A-Za-z0-9+/]+={0,2}");
-    private static final Pattern ENCODED_PATH = Pattern.compile("L[0-3yz].*");
+
+    @Option(names = "--format", paramLabel = "FORMAT",
+            description = "etcd, consul or batch. Default: the format that the fields of the file show.")
+    @Nullable String format;
 
     @Option(names = "--prefix", paramLabel = "PREFIX",
             description = "Import only the keys that have this prefix in the file.")
@@ -41,10 +44,16 @@ final class ImportKeys {
     private final Set<String> warnings = new LinkedHashSet<>();
     /** Whether a filter has already decoded etcd's keys. One key does not show that, because text can be Base64. */
     private boolean areKeysDecoded;
+    /** Whether the file has pairs of only a key and a value, and whether etcd could have written all their keys. */
+    private boolean hasPairs;
+    private boolean arePairsBase64 = true;
     private boolean hasKey;
     private boolean hasValue;
 
     void checkOptions() {
+        if (format != null && !Set.of("etcd", "consul", "batch").contains(format)) {
+            throw Failure.usage("--format must be etcd, consul or batch, not \"" + format + "\"");
+        }
         if (leaseTtl != null && Durations.parse(leaseTtl).filter(Duration::isPositive).isEmpty()) {
             throw Failure.usage("--lease-ttl must be a duration such as 30s or 5m, not \"" + leaseTtl + "\"");
         }
@@ -58,6 +67,10 @@ final class ImportKeys {
         long removed = file.read(this::inspect, share -> progress.accept(share / 2));
         if (removed > 0) {
             warnings.add("the file lacks " + removed + " keys that etcd has exported, as it does after a filter");
+        }
+        if (format == null && hasPairs && arePairsBase64) {
+            warnings.add("keys look like Base64, so the file fits the formats of both etcd and Consul; they are stored"
+                    + " as they are written, as with --format consul. To decode them, import with --format etcd");
         }
         read(file, entry -> {
             hasKey = true;
@@ -84,11 +97,9 @@ final class ImportKeys {
             warnings.add("the keys of etcd are not Base64 in this file, so they are stored as they are written;"
                     + " the values must still be Base64, and are decoded");
         }
-        if (source == ImportSource.CONSUL_EXPORT && !object.has("flags") && isBase64
-                && ENCODED_PATH.matcher(key).matches()) {
-            warnings.add(
-                    "keys look like Base64, but an array with only key and value is Consul's format, so they are not"
-                            + " decoded; for etcd, import the unchanged export with --prefix");
+        if (source == ImportSource.CONSUL_EXPORT && !object.has("flags")) {
+            hasPairs = true;
+            arePairsBase64 &= isBase64;
         }
         if (Stream.of("namespace", "Namespace", "partition", "Partition").map(object::text)
                 .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {

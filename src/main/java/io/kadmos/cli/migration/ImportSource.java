@@ -1,6 +1,7 @@
 package io.kadmos.cli.migration;
 
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.format.Json;
 
@@ -20,8 +21,18 @@ enum ImportSource {
     static final String FORMATS = "the file must be the output of \"etcdctl get -w json\" or \"consul kv export\", or"
             + " batch lines that put; --prefix selects keys. For a backup, use kadmos restore";
 
-    /** The source of an object outside a range. @throws ImportFile.Defect if its fields do not show it */
-    static ImportSource of(Json object, boolean isInArray) {
+    /** The source of an object outside a range, in the format that {@code --format} names, if it names one. */
+    static ImportSource of(Json object, boolean isInArray, @Nullable String format) {
+        return switch (format) {
+            case null -> detect(object, isInArray);
+            case "etcd" -> ETCD_KEY;
+            case "consul" -> object.has("Key") ? CONSUL_API : CONSUL_EXPORT;
+            default -> BATCH_LINE;
+        };
+    }
+
+    /** Infers the source from the fields. @throws ImportFile.Defect if they do not show it */
+    private static ImportSource detect(Json object, boolean isInArray) {
         if (object.has("put")) {
             return BATCH_LINE;
         }
@@ -35,7 +46,8 @@ enum ImportSource {
         if (object.has("key") && (isInArray || object.has("flags"))) {
             return CONSUL_EXPORT;
         }
-        throw new ImportFile.Defect("the field \"" + (isInArray ? "key" : "put") + "\" is missing; " + FORMATS);
+        throw new ImportFile.Defect("the field \"" + (isInArray ? "key" : "put") + "\" is missing; " + FORMATS
+                + ". If a filter has removed fields, name the format with --format");
     }
 
     boolean isEtcd() {
