@@ -7,7 +7,7 @@ import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
 import io.kadmos.format.Json;
 
-/** The requests for the tokens and policies that a cluster stores. All of them are safe to repeat. */
+/** The requests for the tokens and policies that a cluster stores. All of them are safe to retry. */
 public record AccessRequests(Nodes nodes) {
 
     private static final String TOKENS = "/cluster/tokens";
@@ -17,10 +17,11 @@ public record AccessRequests(Nodes nodes) {
     }
 
     public Json putToken(Json entry) {
-        return send(ofToken("PUT", entry.text("name")).header("Content-Type", "application/json")
+        return send(ofToken("PUT", entry.text("name")).idempotent().header("Content-Type", "application/json")
                 .body(Request.Body.of(Request.utf8(entry.toString()))), "sha256");
     }
 
+    /** A delayed copy of a request with a name would also revoke a later token with that name. */
     public Json revoke(String nameOrHash) {
         return send(ofToken("DELETE", nameOrHash), "revoked");
     }

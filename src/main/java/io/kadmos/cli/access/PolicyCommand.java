@@ -46,7 +46,7 @@ public final class PolicyCommand {
         /** The request that stores these policies. */
         public Request toApply(byte[] yaml) {
             return new Request("PUT", PATH).parameter("prune", prunes ? "" : null)
-                    .parameter("replaceFiles", replacesFiles ? "" : null).slow()
+                    .parameter("replaceFiles", replacesFiles ? "" : null).idempotent().slow()
                     .header("Content-Type", "application/yaml").body(Request.Body.of(yaml));
         }
     }
@@ -125,8 +125,8 @@ public final class PolicyCommand {
 
         @Override
         public void run(Terminal terminal) {
-            Json result = new AccessRequests(options.connect(terminal))
-                    .send(new Request("DELETE", PATH).parameter("prune", prunes ? "" : null).slow(), "prefixes");
+            Request request = new Request("DELETE", PATH).parameter("prune", prunes ? "" : null).idempotent().slow();
+            Json result = new AccessRequests(options.connect(terminal)).send(request, "prefixes");
             terminal.print(options.isJson ? result.toString() : "Each node now uses its policies file, if it has one");
         }
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -133,10 +134,11 @@ public final class TokenCommand implements Action {
 
         @Override
         public void run(Terminal terminal) {
+            TokenOptions.checkName(name);
             AccessRequests cluster = new AccessRequests(options.connect(terminal));
-            List<String> earlier = hashes(cluster.listTokens());
-            Json result = cluster.revoke(name);
-            if (earlier.containsAll(hashes(result))) {
+            Json listing = cluster.listTokens();
+            Json result = revoke(cluster, listing);
+            if (hashes(listing).containsAll(hashes(result))) {
                 terminal.warn("this token was already revoked; if the file of another node has a newer token with its"
                         + " name, revoke that token by its hash");
             }
@@ -146,6 +148,26 @@ public final class TokenCommand implements Action {
                 terminal.warn("the node knows no name for this hash, so check that the hash is the right one");
             }
             terminal.print(options.isJson ? result.toString() : "Revoked " + known.orElse(name) + " on all nodes");
+        }
+
+        /**
+         * Revokes by hash, so that a delayed copy cannot revoke a later token with the same name. Without a valid token,
+         * it repeats one revocation, which completes the others too. Returns all revocations of the name.
+         */
+        private Json revoke(AccessRequests cluster, Json listing) {
+            List<Json> earlier = named(listing, "revoked");
+            List<Json> valid = named(listing, "tokens");
+            if (valid.isEmpty() && earlier.isEmpty()) {
+                return cluster.revoke(name);
+            }
+            Stream<Json> revoked = (valid.isEmpty() ? earlier.subList(0, 1) : valid).stream()
+                    .flatMap(each -> cluster.revoke(each.text("sha256")).list("revoked", Json.class).stream());
+            return new Json().put("revoked", Stream.concat(revoked, earlier.stream().skip(valid.isEmpty() ? 1 : 0))
+                    .sorted(Comparator.comparing(each -> each.text("sha256"))).toList());
+        }
+
+        private List<Json> named(Json listing, String list) {
+            return listing.list(list, Json.class).stream().filter(each -> each.text("name").equals(name)).toList();
         }
 
         private static List<String> hashes(Json response) {

@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -37,6 +38,7 @@ record StoredAccessController(TokenService tokens, PolicyService policies, Token
 
     private static final String TOKEN = "/cluster/tokens/{name}";
     private static final int MAX_BODY_BYTES = 256 << 10;
+    private static final int REQUEST_ID_DIGITS = 32;
 
     @GetMapping("/cluster/tokens")
     void listTokens(HttpServletResponse response) throws IOException {
@@ -49,7 +51,8 @@ record StoredAccessController(TokenService tokens, PolicyService policies, Token
             throws IOException {
         TokenService.Author author = author(request);
         try (Reserved<Bytes> body = read(request)) {
-            TokenService.Stored stored = tokens.put(author, name, JsonInput.text(body.get().array()));
+            String json = JsonInput.text(body.get().array());
+            TokenService.Stored stored = tokens.put(author, name, json, requestId(request, json));
             response.setStatus(stored.isNew() ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_OK);
             send(stored.entry(), response);
         }
@@ -70,10 +73,9 @@ record StoredAccessController(TokenService tokens, PolicyService policies, Token
 
     @PutMapping(POLICIES)
     void putPolicies(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        PolicyService.Options options = options(request);
         try (Reserved<Bytes> body = read(request)) {
             String yaml = JsonInput.text(body.get().array());
-            Json result = policies.put(requester(request), yaml, options);
+            Json result = policies.put(requester(request), yaml, options(request, yaml));
             setVersion(yaml, response);
             send(result, response);
         }
@@ -81,14 +83,21 @@ record StoredAccessController(TokenService tokens, PolicyService policies, Token
 
     @DeleteMapping(POLICIES)
     void resetPolicies(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        policies.reset(requester(request), options(request));
+        policies.reset(requester(request), options(request, ""));
         send(new Json().put("prefixes", List.of()).put("warnings", List.of()), response);
     }
 
-    private static PolicyService.Options options(HttpServletRequest request) {
+    private static PolicyService.Options options(HttpServletRequest request, String body) {
         Query query = new Query(request.getQueryString());
         return new PolicyService.Options(EntityTags.conditions(request), query.flag(Parameter.PRUNE),
-                request.getMethod().equals("PUT") && query.flag(Parameter.REPLACE_FILES));
+                request.getMethod().equals("PUT") && query.flag(Parameter.REPLACE_FILES), requestId(request, body));
+    }
+
+    /** Includes the body, so that a client that reuses its key for another change loses none. No key is refused. */
+    private static Optional<String> requestId(HttpServletRequest request, String body) {
+        return Optional.ofNullable(request.getHeader("Idempotency-Key")).filter(key -> !key.isEmpty())
+                .map(key -> String.join("\n", key, request.getMethod(), request.getRequestURI(), body))
+                .map(text -> TokenEntry.hashOf(text).substring(0, REQUEST_ID_DIGITS));
     }
 
     private TokenService.Author author(HttpServletRequest request) {

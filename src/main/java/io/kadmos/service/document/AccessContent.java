@@ -28,13 +28,17 @@ record AccessContent(List<Token> tokens, Optional<String> policies) {
 
     /** Leaves out revoked tokens, so that the next edit drops them. */
     static AccessContent of(AccessDocument document) {
-        Json json = Json.parse(document.content().isEmpty() ? "{}" : document.content())
-                .orElseThrow(() -> new IllegalArgumentException("the content is not JSON"));
+        Json json = parse(document);
         return new AccessContent(json.list("tokens", Json.class).stream()
                 .filter(each -> !document.revoked().containsKey(each.text("sha256")))
                 .map(each -> new Token(TokenEntry.of(each), each.text("createdBy"), each.text("createdAt"),
                         each.isTrue("delegated")))
                 .toList(), Optional.of(json.text("policies")).filter(text -> !text.isEmpty()));
+    }
+
+    static Json parse(AccessDocument document) {
+        return Json.parse(document.content().isEmpty() ? "{}" : document.content())
+                .orElseThrow(() -> new IllegalArgumentException("the content is not JSON"));
     }
 
     List<TokenEntry> entries() {
@@ -45,9 +49,10 @@ record AccessContent(List<Token> tokens, Optional<String> policies) {
         return tokens.stream().filter(each -> each.entry.sha256().equals(sha256)).findFirst();
     }
 
-    String text() {
+    String text(RecentRequests requests) {
         return new Json()
                 .put("tokens", tokens.stream().map(each -> each.describe().put("delegated", each.isDelegated)).toList())
-                .put("policies", policies.orElse(null)).toString();
+                .put("policies", policies.orElse(null))
+                .put(RecentRequests.FIELD, requests.records().isEmpty() ? null : requests.records()).toString();
     }
 }

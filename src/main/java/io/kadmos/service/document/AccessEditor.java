@@ -2,6 +2,7 @@ package io.kadmos.service.document;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +29,7 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.format.Json;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
+import io.kadmos.service.ClusterClock;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.NodeCalls;
@@ -46,12 +48,14 @@ public final class AccessEditor {
     private final Node node;
     private final NodeAccess access;
     private final NodeCalls calls;
+    private final InstantSource clock;
     private final Semaphore changes = new Semaphore(MAX_CHANGES);
 
     AccessEditor(Node node, NodeCalls calls) {
         this.node = node;
         this.access = node.access();
         this.calls = calls;
+        this.clock = new ClusterClock(node);
     }
 
     /**
@@ -88,22 +92,40 @@ public final class AccessEditor {
         return calls.await(access.readReachable(), NodeAccess.MAX_DURATION, NodeCalls::overloaded);
     }
 
-    /** Applies a function to the latest document, again after each conflict, and returns the replaced content. */
-    AccessContent edit(Requester author, String action, Function<AccessDocument, AccessContent> change) {
+    /**
+     * Applies a function to the latest document, again after each conflict, and returns the replaced content. A
+     * repeated request writes the content as it is, because the earlier edit may not have reached every register.
+     *
+     * @param requestId identifies a request with an idempotency key, and its repetitions
+     */
+    AccessContent edit(Requester author, Optional<String> requestId, String action,
+            Function<AccessDocument, AccessContent> change) {
         long startNanos = System.nanoTime();
         try (var _ = admit()) {
             while (true) {
                 AccessDocument base = calls.await(access.readAll(), NodeAccess.MAX_DURATION, NodeCalls::overloaded)
                         .orElseThrow(AccessEditor::unreachable);
                 author.permission().run();
-                AccessOutcome outcome = await(access.edit(base, change.apply(base).text()));
+                RecentRequests recent = RecentRequests.of(base, clock.instant());
+                boolean isRepeated = requestId.filter(recent::contains).isPresent();
+                AccessOutcome outcome = isRepeated
+                        ? write(base, AccessContent.of(base), recent)
+                        : write(base, change.apply(base), recent.with(requestId, clock.instant()));
                 if (outcome != AccessOutcome.CONFLICT || System.nanoTime() - startNanos > RETRY_TIME.toNanos()) {
-                    report(author, action, outcome);
+                    report(author, isRepeated ? "nothing, for a repeated request to " + action : action, outcome);
                     return AccessContent.of(base);
                 }
                 LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(MAX_PAUSE.toNanos()));
             }
         }
+    }
+
+    /** The idempotency records are dropped if they alone make the document too large. */
+    private AccessOutcome write(AccessDocument base, AccessContent content, RecentRequests requests) {
+        AccessOutcome outcome = await(access.edit(base, content.text(requests)));
+        return outcome == AccessOutcome.TOO_LARGE
+                ? await(access.edit(base, content.text(RecentRequests.NONE)))
+                : outcome;
     }
 
     void revoke(Requester author, Set<String> hashes, String name) {

@@ -39,8 +39,9 @@ public final class PolicyService {
      *
      * @param prunes whether a prefix that is in force may be dropped
      * @param replacesFiles whether the nodes' files may lose their effect
+     * @param requestId identifies a request with an idempotency key, and its repetitions
      */
-    public record Options(Conditions conditions, boolean prunes, boolean replacesFiles) {}
+    public record Options(Conditions conditions, boolean prunes, boolean replacesFiles, Optional<String> requestId) {}
 
     /** The ETag depends only on the text, so a change of the tokens fails no condition. */
     public static Version versionOf(String yaml) {
@@ -81,7 +82,7 @@ public final class PolicyService {
     }
 
     private AccessContent replace(Requester author, String action, Optional<String> next, Options options) {
-        return editor.edit(author, action, document -> {
+        return editor.edit(author, options.requestId, action, document -> {
             AccessContent content = AccessContent.of(document);
             if (!content.policies().equals(next)) { // or the retry of a change would fail its own condition
                 check(content.policies(), next, options);

@@ -63,9 +63,12 @@ public final class TokenService {
         }
     }
 
-    /** The stored tokens, those of this node's file, and the revocations. */
+    /**
+     * The stored tokens, those of this node's file, and the revocations. It includes unfinished changes, so that a
+     * client finds every token that {@link #revoke} would find by its name.
+     */
     public Json list() {
-        AccessDocument document = editor.document();
+        AccessDocument document = editor.readReachable();
         AccessContent content = AccessContent.of(document);
         List<Json> tokens = Stream
                 .concat(content.tokens().stream().map(each -> each.describe().put("source", "cluster")),
@@ -74,15 +77,19 @@ public final class TokenService {
         return new Json().put("tokens", tokens).put("revoked", describe(document, document.revoked().keySet()));
     }
 
-    /** Stores an entry, or replaces the one with its name and hash. Expired tokens are dropped in passing. */
-    public Stored put(Author author, String name, String json) {
+    /**
+     * Stores an entry, or replaces the one with its name and hash. Expired tokens are dropped in passing.
+     *
+     * @param requestId identifies a request with an idempotency key, and its repetitions
+     */
+    public Stored put(Author author, String name, String json, Optional<String> requestId) {
         TokenEntry.Parsed parsed = AccessEditor.parse(() -> TokenEntry.parse(name, json));
         TokenEntry entry = parsed.entry();
         Instant now = clock.instant();
         if (!entry.isValidAt(now)) {
             throw new Problem(Kind.BAD_REQUEST, "expires must be in the future");
         }
-        AccessContent before = editor.edit(author.requester, "store token " + name, document -> {
+        AccessContent before = editor.edit(author.requester, requestId, "store token " + name, document -> {
             AccessContent content = AccessContent.of(document);
             requireUnused(entry, document, content, now);
             List<AccessContent.Token> tokens = content.tokens().stream()
