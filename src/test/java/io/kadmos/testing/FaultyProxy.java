@@ -182,6 +182,13 @@ public final class FaultyProxy implements AutoCloseable {
             }
         }
 
+        /** Sends the request, and discards the response up to its end, which in a batch follows the last write. */
+        public void deliverAndAwaitEnd() throws IOException {
+            try (Socket node = send()) {
+                node.getInputStream().readAllBytes();
+            }
+        }
+
         /** Sends the request, and passes on the response after a delay. */
         public void forwardLate(Duration delay) throws IOException, InterruptedException {
             try (Socket node = send()) {
