@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,13 +17,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.kadmos.cli.Invocation;
 import io.kadmos.client.KadmosClient;
 import io.kadmos.testing.FaultyProxy;
 import io.kadmos.testing.FreePorts;
@@ -66,6 +70,8 @@ abstract class ClientFixture {
         for (ProcessNode node : cluster.nodes()) {
             node.awaitReady();
         }
+        Path policies = Files.writeString(directory.resolve("policies.yaml"), PolicyKind.policiesFile());
+        Invocation.of(cluster.environment(), "policy", "apply", "--retry-for=300", policies.toString()).succeeded();
     }
 
     @AfterAll
@@ -94,7 +100,7 @@ abstract class ClientFixture {
             assertAll(Stream.of(ClientLanguage.values()).<Executable>map(language -> {
                 Future<?> played = threads.submit(() -> {
                     try {
-                        scenario.play(new Run(language, meetings));
+                        scenario.play(new Run(language, meetings, PolicyKind.NONE, null));
                         return language;
                     } finally {
                         meetings.arriveAndDeregister();
@@ -103,6 +109,16 @@ abstract class ClientFixture {
                 return () -> assertAll(language.name(), played::get);
             }).toList());
         }
+    }
+
+    /** Plays a scenario in all languages, without a policy and under each kind of policy that allows its requests. */
+    void underEachPolicy(Predicate<PolicyKind> allows, Scenario scenario) {
+        inEachLanguage(it -> {
+            ClientDriver client = it.connect();
+            for (PolicyKind policy : Stream.of(PolicyKind.values()).filter(allows).toList()) {
+                assertAll(policy.name(), () -> scenario.play(new Run(it.language, it.meetings, policy, client)));
+            }
+        });
     }
 
     /** Starts a lone node of a release, with the arguments of .ci/previous-release, and returns its URL. */
@@ -131,11 +147,21 @@ abstract class ClientFixture {
 
         private final ClientLanguage language;
         private final Phaser meetings;
-        private final String prefix = UUID.randomUUID() + "/";
+        private final PolicyKind policy;
+        /** The program that serves several runs, because starting one takes longer than most scenarios. */
+        private final @Nullable ClientDriver shared;
+        private final String prefix;
 
-        private Run(ClientLanguage language, Phaser meetings) {
+        private Run(ClientLanguage language, Phaser meetings, PolicyKind policy, @Nullable ClientDriver shared) {
             this.language = language;
             this.meetings = meetings;
+            this.policy = policy;
+            this.shared = shared;
+            this.prefix = (policy == PolicyKind.NONE ? "" : policy.prefix()) + UUID.randomUUID() + "/";
+        }
+
+        PolicyKind policy() {
+            return policy;
         }
 
         boolean isJava() {
@@ -148,7 +174,7 @@ abstract class ClientFixture {
         }
 
         ClientDriver connect() throws IOException {
-            return connect(Map.of());
+            return shared == null ? connect(Map.of()) : shared;
         }
 
         ClientDriver connect(String urls) throws IOException {

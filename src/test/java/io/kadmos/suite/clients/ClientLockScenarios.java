@@ -84,15 +84,35 @@ abstract class ClientLockScenarios extends ClientFixture {
         });
     }
 
+    /** The retry gets the response of the first attempt, although that lease has ended. */
     @Test
-    void anInterruptedAcquisitionReleasesWhatTheNodeHasGranted() {
+    void aLockIsAcquiredAgainIfItExpiresBeforeTheRetry() {
+        inEachLanguage(it -> {
+            String key = it.key("lock");
+            AtomicInteger attempts = new AtomicInteger();
+            ClientDriver client = it.connect(it.proxy(0, exchange -> {
+                if (attempts.incrementAndGet() == 1) {
+                    exchange.deliver();
+                    direct.delete(key);
+                    exchange.staySilent();
+                } else {
+                    exchange.forward();
+                }
+            }).url());
+            assertThat(client.run("lock", key, "15")).matches(FENCE);
+            assertThat(direct.get(key)).isPresent();
+        });
+    }
+
+    @Test
+    void anInterruptedAcquisitionReleasesWhatTheNodeHasGrantedWithAnIdempotencyKey() {
         inEachLanguage(it -> {
             CountDownLatch granted = new CountDownLatch(1);
             FaultyProxy proxy = it.proxy(0, exchange -> {
                 if (exchange.is("lease") && exchange.deliver() == 200) {
                     granted.countDown();
                     exchange.staySilent();
-                } else {
+                } else if (!exchange.header("Idempotency-Key").isEmpty()) {
                     exchange.forward();
                 }
             });
@@ -189,7 +209,7 @@ abstract class ClientLockScenarios extends ClientFixture {
 
     @Test
     void onlyALockWithAValueShowsOne() {
-        inEachLanguage(it -> {
+        underEachPolicy(PolicyKind::allowsChanges, it -> {
             ClientDriver client = it.connect();
             direct.put(it.key("a"), "{\"value\":\"no lock\"}");
             assertThat(client.run("lock", it.key("b"), "3600")).matches(FENCE);
@@ -200,6 +220,7 @@ abstract class ClientLockScenarios extends ClientFixture {
             assertThat(client.run("lock-with", it.key("c"), value)).matches(FENCE);
             assertThat(client.run("lock-with", it.key("c"), value, "0")).isEqualTo("taken");
             assertThat(client.run("lock-values", it.key(""))).isEqualTo("none none " + value);
+            assertThat(List.of(client.run("unlock"), client.run("unlock"))).containsOnly("ok");
         });
     }
 
@@ -213,7 +234,7 @@ abstract class ClientLockScenarios extends ClientFixture {
                 requests.add(exchange);
                 int patch = exchange.is("PATCH") ? patches.incrementAndGet() : 0;
                 if (patch == 1) {
-                    requests.getFirst().deliver(); // the repeated LOCK renews
+                    requests.getFirst().replace("(?im)^Idempotency-Key:.*\r\n", "").deliver(); // another LOCK renews
                 } else if (exchange.body().contains("too-late")) {
                     direct.delete(key);
                 }

@@ -16,17 +16,19 @@ import io.kadmos.client.Entry;
 import io.kadmos.client.Lock;
 import io.kadmos.client.Operation;
 import io.kadmos.client.WriteOption;
+import io.kadmos.testing.DelayedCopies;
 import io.kadmos.testing.FaultyProxy;
 
 /** What every client must do. Each scenario runs in all three languages, through a {@link ClientDriver}. */
 abstract class ClientScenarios extends ClientFailoverScenarios {
 
     private static final String CONFLICT = "error 412 /problems/precondition-failed false ";
+    private static final String WRITE_ONCE = "error 409 /problems/write-once false ";
     private static final String TOO_OLD = "error 0 /client/node-too-old false ";
 
     @Test
     void storesTextAndBytesUnderConditions() {
-        inEachLanguage(it -> {
+        underEachPolicy(PolicyKind::allowsTtl, it -> {
             ClientDriver client = it.connect();
             String key = it.key("é%2F?#+&/𝄞");
             assertThat(client.run("get", key)).isEqualTo("absent");
@@ -51,8 +53,53 @@ abstract class ClientScenarios extends ClientFailoverScenarios {
     }
 
     @Test
-    void countsExactlyBeyondThePrecisionOfADouble() {
+    void storesTheSameBytesAgainAndChangesAKeyUnlessItIsWriteOnce() {
+        underEachPolicy(_ -> true, it -> {
+            ClientDriver client = it.connect();
+            String key = it.key("k");
+            String first = client.run("put", key, "1");
+            String second = client.run("put", key, "1");
+            assertThat(List.of(first, second)).allMatch(etag -> etag.matches(ETAG));
+            assertThat(client.run("append", key, "2"))
+                    .startsWith(it.policy().allowsChanges() ? "12" : WRITE_ONCE);
+            if (it.policy().allowsChanges()) {
+                assertThat(second).isNotEqualTo(first);
+                assertThat(client.run("move", key, it.key("moved"))).isEqualTo("12");
+            } else {
+                assertThat(second).isEqualTo(first);
+                assertThat(client.run("put", key, "2")).startsWith(WRITE_ONCE);
+                assertThat(client.run("add", key, "1")).startsWith(WRITE_ONCE);
+                assertThat(client.run("lock", it.key("lock"), "3600")).startsWith(WRITE_ONCE);
+                assertThat(client.run("list", it.key(""))).isEqualTo("1");
+            }
+            assertThat(client.run("mirror", it.key(""))).isEqualTo("1");
+            assertThat(client.run("close-mirror")).isEqualTo("ok");
+            assertThat(client.run("delete", key)).isEqualTo("ok");
+            assertThat(client.run("get", key)).isEqualTo("absent");
+        });
+    }
+
+    @Test
+    void anAbandonedAttemptChangesNothingAfterItsCallHasSucceeded() {
         inEachLanguage(it -> {
+            DelayedCopies copies = new DelayedCopies();
+            ClientDriver client = it.connect(it.proxy(0, copies).url());
+            for (String command : List.of("put @a 1", "create @b 1", "add @c 1", "append @d 1", "append @d 2",
+                    "transact @e 1 @none", "move @e @f", "delete @g", "lock-with @lock 1", "update-lock 2", "unlock")) {
+                assertThat(client.run(command.replace("@", it.key("")))).as(command).doesNotStartWith("error");
+            }
+            direct.keys(it.key("")).forEach(direct::delete);
+            direct.put(it.key("g"), "later");
+
+            copies.deliver();
+
+            assertThat(direct.keys(it.key(""))).containsExactly(it.key("g"));
+        });
+    }
+
+    @Test
+    void countsExactlyBeyondThePrecisionOfADouble() {
+        underEachPolicy(PolicyKind::allowsTtl, it -> {
             ClientDriver client = it.connect();
             assertThat(client.run("add", it.key("n"), "9007199254740993")).isEqualTo("9007199254740993");
             assertThat(client.run("add", it.key("n"), "-2")).isEqualTo("9007199254740991");
@@ -62,7 +109,7 @@ abstract class ClientScenarios extends ClientFailoverScenarios {
 
     @Test
     void listsPagesBetweenBoundsWithValuesOfAnySize() {
-        inEachLanguage(it -> {
+        underEachPolicy(PolicyKind::allowsChanges, it -> {
             List<String> keys = IntStream.range(100, 220).mapToObj(i -> it.key("" + i)).toList();
             assertThat(direct.batch(keys.stream().map(key -> Operation.put(key, "v")).toList()))
                     .allMatch(result -> result.failure().isEmpty());
@@ -76,7 +123,7 @@ abstract class ClientScenarios extends ClientFailoverScenarios {
 
     @Test
     void anUpdateKeepsTheMetadataAndStoresOnlyAValue() {
-        inEachLanguage(it -> {
+        underEachPolicy(PolicyKind::allowsTtl, it -> {
             ClientDriver client = it.connect();
             String key = it.key("k");
             assertThat(client.run("append", key, "Mü")).isEqualTo("Mü");
@@ -114,7 +161,7 @@ abstract class ClientScenarios extends ClientFailoverScenarios {
 
     @Test
     void aTransactionWritesOnlyIfItsCheckAndItsGuardHold() {
-        inEachLanguage(it -> {
+        underEachPolicy(PolicyKind::allowsChanges, it -> {
             ClientDriver client = it.connect();
             assertThat(client.run("transact", it.key("a"), "1", it.key("none"))).isEqualTo("1 absent");
             assertThat(client.run("lock", it.key("lock"), "3600")).matches(FENCE);
