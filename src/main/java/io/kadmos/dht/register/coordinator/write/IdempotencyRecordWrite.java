@@ -23,4 +23,9 @@ record IdempotencyRecordWrite(AppliedOp recorded) implements Operation {
         return new Decision.Propose(new StoredRecord(header, Body.NONE),
                 new Result.Kept(new ReplicaValue(header, Body.NONE)));
     }
+
+    @Override
+    public boolean skipsPrepare() {
+        return true;
+    }
 }

@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import java.time.Duration;
+
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -10,6 +12,9 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  */
 public record IdentityRound() implements Operation {
 
+    /** An identity round fails early on a corrupt key, so that its repair can fetch the value while clients wait. */
+    private static final Duration PATIENCE_OF_REPAIR = Duration.ofMillis(100);
+
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
         ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
@@ -17,5 +22,10 @@ public record IdentityRound() implements Operation {
         return promises.areAllAbsent(ballot.epoch())
                 ? new Decision.Resolution(kept)
                 : Decision.reaccept(current, ballot, kept);
+    }
+
+    @Override
+    public Duration patienceWithCorruption() {
+        return PATIENCE_OF_REPAIR;
     }
 }

@@ -1,11 +1,15 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
@@ -13,6 +17,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Refused.Reason;
+import io.kadmos.dht.register.coordinator.round.FailureDiagnosis;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 
 /**
@@ -24,6 +29,52 @@ public sealed interface Operation permits IdentityRound, SettlingRound, DiscardC
 
     /** Decides what a round proposes at its ballot. */
     Decision decide(Promises promises, Ballot ballot, TrustedTime now);
+
+    /** The promises that a round needs before it decides. */
+    default Votes promisesNeeded(Configuration configuration) {
+        return Votes.of(configuration);
+    }
+
+    /** Whether the record does not depend on the promises, so that a round begins with its second phase. */
+    default boolean skipsPrepare() {
+        return false;
+    }
+
+    /** Whether a corrupt row counts as a promise without a record (protocol.md R18). */
+    default boolean discardsCorruptRows() {
+        return false;
+    }
+
+    /** How long the key may be corrupt at too many members before the operation fails. */
+    default Duration patienceWithCorruption() {
+        return FailureDiagnosis.TIME_TO_REPAIR;
+    }
+
+    /** Whether the operation may share a round with other writes (protocol.md R29). */
+    default boolean isShareable() {
+        return false;
+    }
+
+    /** Whether the operation may propose a record without this lock (protocol.md X3). */
+    default boolean mayRemove(TransactionLock lock) {
+        return false;
+    }
+
+    /** Lets the next round refuse a mutation after its first phase, if the condition holds then (protocol.md R10). */
+    default void endEarlyIf(BooleanSupplier condition) {}
+
+    /** Learns that a quorum has accepted this record at one ballot of its epoch. */
+    default void learnChosen(ReplicaValue record) {}
+
+    /** The result of the operation if a chosen record shows it; empty if only a round can determine it. */
+    default Optional<Result> resultIn(ReplicaValue chosen) {
+        return Optional.empty();
+    }
+
+    /** Records that the guard held after a quorum had promised this ballot, after the operation has asked for that. */
+    default void guardHeld(Ballot ballot) {
+        throw new IllegalStateException("the operation has no guard");
+    }
 
     /** Whether the operation may take effect although none of its rounds has succeeded (protocol.md R13). */
     default boolean isSent() {

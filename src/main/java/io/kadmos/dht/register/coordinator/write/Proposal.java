@@ -3,7 +3,6 @@ package io.kadmos.dht.register.coordinator.write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Bodies;
@@ -51,15 +50,7 @@ final class Proposal {
         this.operation = operation;
         this.configuration = configuration;
         this.ballot = ballot;
-        this.votes = operation instanceof DiscardCorruptRows(var isLost)
-                ? ofAllLeft(isLost, configuration)
-                : Votes.of(configuration);
-    }
-
-    /** Requires every member whose disk is not force-removed, and at least a quorum (protocol.md R18). */
-    private static Votes ofAllLeft(Predicate<Member> isLost, Configuration configuration) {
-        List<Member> left = configuration.members().stream().filter(isLost.negate()).toList();
-        return Votes.of(left, Math.max(left.size(), configuration.quorum()));
+        this.votes = operation.promisesNeeded(configuration);
     }
 
     /** The next step, given the responses so far. */
@@ -129,7 +120,7 @@ final class Proposal {
                         ? promised(member, List.of(held), now)
                         : promisedAfter(early, member, held, early.judge(member, promise), now);
             }
-            case Response.Corrupt() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
+            case Response.Corrupt() when operation.discardsCorruptRows() -> promised(member, List.of(), now);
             default -> refusal(member, response);
         };
     }

@@ -43,6 +43,11 @@ public record UnlockRound(Version transaction, @Nullable CommittedWrite write) i
         return new Decision.Propose(after, new Result.Kept(new ReplicaValue(after.header(), after.body())));
     }
 
+    @Override
+    public boolean mayRemove(TransactionLock lock) {
+        return lock.transaction().equals(transaction);
+    }
+
     /** A slow gateway may find the lock of a later transaction. */
     boolean isOwn(@Nullable TransactionLock lock) {
         return lock != null && lock.transaction().equals(transaction);
