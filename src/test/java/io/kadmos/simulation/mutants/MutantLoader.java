@@ -60,6 +60,7 @@ public final class MutantLoader extends ClassLoader {
 
     private MutantLoader(String replacements, List<Target> targets) {
         super(MutantLoader.class.getClassLoader());
+        setDefaultAssertionStatus(true);
         this.replacements = replacements;
         this.targets = targets;
         this.classFile = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(

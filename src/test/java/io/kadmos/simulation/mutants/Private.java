@@ -1,7 +1,6 @@
 package io.kadmos.simulation.mutants;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 
 /** Lets a mutant reach the private members of its target, so that production code need not expose them. */
 public final class Private {
@@ -23,17 +22,6 @@ public final class Private {
             Field field = owner.getClass().getDeclaredField(name);
             field.setAccessible(true);
             field.set(owner, value);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError(name, e);
-        }
-    }
-
-    /** Calls a method without parameters. */
-    public static void run(Object owner, String name) {
-        try {
-            Method method = owner.getClass().getDeclaredMethod(name);
-            method.setAccessible(true);
-            method.invoke(owner);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(name, e);
         }

@@ -126,6 +126,9 @@ public final class ReplicaServer {
     }
 
     private void promise(Prepare prepare, Row row, Consumer<Response> reply) {
+        assert prepare.ballot().hlc() <= ceiling.durable() : "the durable ceiling covers every promise (R3)";
+        assert !prepare.ballot().isBelow(row.promised(prepare.ballot().epoch()))
+                : "a replica promises no ballot below one that it may have forgotten (R3, R4)";
         row.promise(prepare.ballot());
         StoredRecord record = row.record().orElse(null);
         // A PREPARE that arrives after its ACCEPT must not make other rounds wait.
@@ -201,6 +204,8 @@ public final class ReplicaServer {
                     reply.accept(
                             new Response.Preempted(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
+                    assert !record.accepted().isBelow(row.promised(record.accepted().epoch()))
+                            : "a replica accepts no ballot below one that it may have promised (R2, R15)";
                     table.checkWritable(accept.where().slot(), record.accepted().epoch());
                     rows.store(row, record, accepted);
                     turns.end(row.key());
@@ -219,6 +224,8 @@ public final class ReplicaServer {
             if (refusal.isPresent()) {
                 reply.accept(refusal.get());
             } else {
+                assert table.state(row.slot()).orElseThrow().isActiveIn(request.where().epoch())
+                        : "a replica serves only the epoch in which it is active (C3, C6)";
                 decide.accept(row);
             }
         };

@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.transaction;
 
+import static io.kadmos.dht.runtime.Invariants.check;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +59,7 @@ final class LockingAttempt {
     private final LockedKeys locked;
     /** The rounds of the keys that may have the lock. */
     private final SequencedMap<Key, LockRound> asked = new LinkedHashMap<>();
+    private int locksHeld;
     private @Nullable FailureCause failure;
 
     LockingAttempt(TransactionRun run, Transactions shared, @Nullable Key guard) {
@@ -103,6 +106,9 @@ final class LockingAttempt {
         asked.put(key, round);
         registers.runPastLocks(key, round, run.priority(), deadline, ending -> {
             if (ending instanceof Ending.Succeeded(Result.Locked(var held, var isFull), _, _, _)) {
+                assert held.lock() != null && held.lock().transaction().equals(id)
+                        : "an attempt reads each value under its own lock (X1)";
+                locksHeld++;
                 locked.addLocked(key, held, isFull);
             } else {
                 failure = ending instanceof Ending.NothingDone(var reason) ? reason : Reason.TIMED_OUT;
@@ -118,6 +124,7 @@ final class LockingAttempt {
             next.run();
             return;
         }
+        assert holdsAllLocks() : "a guard is read while all locks are held (X11)";
         registers.observe(key, run.priority(), deadline, observation -> {
             switch (observation) {
                 case Observation.Seen(var held) -> locked.add(key, held.read());
@@ -148,6 +155,8 @@ final class LockingAttempt {
     }
 
     private void commit(Version open, LockedKeys.Ready plan) {
+        check(holdsAllLocks(), "an attempt commits only while it holds all its locks (X2)");
+        assert asked.keySet().containsAll(plan.keys().keySet()) : "a transaction writes only locked keys (X2)";
         run.atDeadline(new Unknown());
         records.commit(id, open, plan.keys(), deadline, outcome -> {
             switch (outcome) {
@@ -161,6 +170,7 @@ final class LockingAttempt {
 
     /** Without writes, removing the open record proves as much as a commit, and saves its cleanup. */
     private void validate(Version open, Committed result) {
+        assert holdsAllLocks() : "an attempt returns only values that it has locked together (X2)";
         records.abort(id, open, deadline, outcome -> {
             switch (outcome) {
                 case Written _ -> finish(new State.Absent(), result);
@@ -168,6 +178,10 @@ final class LockingAttempt {
                 default -> abandon(open, new Aborted(Reason.TIMED_OUT));
             }
         });
+    }
+
+    private boolean holdsAllLocks() {
+        return failure == null && locksHeld == intents.size();
     }
 
     private void wasAborted() {
@@ -205,6 +219,7 @@ final class LockingAttempt {
     }
 
     private void unlock(State state, Runnable next) {
+        assert !(state instanceof State.Open) : "an attempt removes its locks only after it is decided (X3)";
         resolver.finish(id, state, asked.keySet(), cleanup(), next);
     }
 

@@ -99,6 +99,11 @@ public final class ReconfigurationAcceptor {
             Step step = rule.apply(state, slot);
             verdicts.add(step.verdict());
             if (step.next() != null) {
+                assert ballot.equals(step.next().promised()) : "a granted ballot is promised (C4)";
+                assert state.accepted() == null || step.next().accepted() != null
+                        : "a member keeps a decree until it learns the decision (C4)";
+                assert step.next().accepted() == null || Decree.isOfRecovery(step.next().accepted().ballot())
+                        || !step.next().isActive() : "a replica that has accepted a decree is sealed (C6)";
                 changed.put(slot, step.next());
             }
         }

@@ -1,5 +1,7 @@
 package io.kadmos.dht.slot.reconfiguration;
 
+import static io.kadmos.dht.runtime.Invariants.check;
+
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +71,9 @@ final class ReconfigurationProposal {
         return greatest == null ? wanted : greatest.members();
     }
 
-    /** The decided transition; meaningful only in the state {@link State#DECIDED}. */
+    /** The decided transition. The state must be {@link State#DECIDED}. */
     SlotTransition decision() {
+        check(state == State.DECIDED, "a transition is announced only after a quorum has accepted it (C4)");
         return new SlotTransition(where.slot(),
                 new ConfigurationTransition(present.current(), new Configuration(present.epoch() + 1, value())));
     }
@@ -88,6 +91,7 @@ final class ReconfigurationProposal {
                 greatest = before;
             }
             if (votes.isWon() && (greatest != null || staying.stream().allMatch(votes::hasGranted))) {
+                assert isDecidingSet() : "any two sets of promises and acceptances share a member (C11)";
                 state = State.ACCEPTING;
                 votes = noVotes(present);
             }
@@ -104,11 +108,18 @@ final class ReconfigurationProposal {
         if (verdict instanceof ReconfigurationVerdict.Granted) {
             votes.grant(member);
             if (votes.isWon()) {
+                assert isDecidingSet() : "any two sets of promises and acceptances share a member (C11)";
                 state = State.DECIDED;
             }
         } else {
             failed(member);
         }
+    }
+
+    /** Whether the granted votes are those of a majority, or of the half with the tie-breaker. */
+    private boolean isDecidingSet() {
+        int surplus = 2 * votes.granting().size() - present.current().members().size();
+        return surplus > 0 || (surplus == 0 && votes.hasGranted(present.tieBreaker()));
     }
 
     private void failed(Member member) {

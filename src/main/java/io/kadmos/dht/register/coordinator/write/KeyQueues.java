@@ -136,6 +136,7 @@ public final class KeyQueues {
                 && waiting.turn.operation.isRefusedBy(seen.version())).toList();
         line.removeAll(refused);
         refused.forEach(waiting -> {
+            assert !waiting.turn.operation.isSent() : "only a round can refuse a write that was sent (R10)";
             waiting.waitLimit.cancel();
             waiting.turn.done.accept(refusal);
         });

@@ -1,8 +1,9 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import static io.kadmos.dht.runtime.Invariants.check;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Bodies;
@@ -16,6 +17,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TransactionLock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.coordinator.write.Operation.Result;
@@ -24,7 +26,7 @@ import io.kadmos.dht.register.coordinator.write.Operation.Result;
  * The proposer side of CASPaxos (Rystsov 2018): one round of an operation at one ballot. A quorum promises, the
  * operation is applied to the newest record among the promises, and a quorum accepts (protocol.md R7, C1). Pure: it
  * takes the members' responses and returns the next step.
- * {@link ProposalRun} passes it no responses after the round has ended. Event loop only.
+ * {@link ProposalRound} passes it no responses after the round has ended. Event loop only.
  */
 final class Proposal {
 
@@ -40,13 +42,32 @@ final class Proposal {
     private boolean wasAbsent;
     /** The highest ballot that a member returned with a rejection. */
     private @Nullable Ballot preempted;
-    /** What the quorum of the first phase promised. */
-    private @Nullable Promises promises;
-    private @Nullable Result proposed;
-    /** Null unless an early ACCEPT was sent and has not been withdrawn. */
-    private @Nullable EarlyAccept early;
+    private Phase phase = new Phase.Preparing(null);
+
+    /** How far the round has come. It passes through the phases in this order, and never returns to one. */
+    sealed interface Phase {
+
+        /**
+         * The round collects promises.
+         *
+         * @param early null unless an early ACCEPT was sent
+         */
+        record Preparing(@Nullable EarlyAccept early) implements Phase {}
+
+        /** A quorum has promised. The operation may need other registers before it proposes a record. */
+        record Deciding(Promises promises) implements Phase {}
+
+        /**
+         * The round collects acceptances of its only record.
+         *
+         * @param result the result once a quorum has accepted
+         * @param isEarly whether the record is that of the early ACCEPT
+         */
+        record Accepting(Promises promises, Result result, boolean isEarly) implements Phase {}
+    }
 
     Proposal(Operation operation, Configuration configuration, Ballot ballot) {
+        assert ballot.epoch() == configuration.epoch() : "a ballot belongs to the epoch of its members (C3)";
         this.operation = operation;
         this.configuration = configuration;
         this.ballot = ballot;
@@ -108,7 +129,7 @@ final class Proposal {
 
     /** Processes a member's response to PREPARE. */
     Step onPrepareResponse(Member member, Response response, TrustedTime now) {
-        if (promises != null) {
+        if (!(phase instanceof Phase.Preparing(var early))) {
             return new Step.Wait();
         }
         return switch (response) {
@@ -131,8 +152,10 @@ final class Proposal {
      * (protocol.md R29).
      */
     void onLateResponse(Member member, Response response) {
-        if (promises != null && proposed == null && response instanceof Response.Promised late && votes.grant(member)) {
-            promises = promises.including(new ReplicaValue(late.header(), late.body()), ballot.epoch());
+        if (phase instanceof Phase.Deciding(var promises) && response instanceof Response.Promised late
+                && votes.grant(member)) {
+            phase = new Phase.Deciding(
+                    promises.including(new ReplicaValue(late.header(), late.body()), ballot.epoch()));
         }
     }
 
@@ -145,8 +168,17 @@ final class Proposal {
         if (!votes.isWon()) {
             return new Step.Wait();
         }
-        promises = new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full, wasAbsent);
-        return propose(promises, now);
+        endFirstPhase(new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full, wasAbsent));
+        return proceed(now);
+    }
+
+    private void endFirstPhase(Promises promises) {
+        check(phase instanceof Phase.Preparing, "the first phase of a round ends once (R7)");
+        check(operation.skipsPrepare() || votes.granted() >= configuration.quorum(),
+                "a round decides only after a quorum has promised (R7)");
+        assert promises.held().stream().noneMatch(each -> promises.newest(ballot.epoch()).accepted(ballot.epoch())
+                .isBelow(each.accepted(ballot.epoch()))) : "a round builds on the promise with the highest ballot (R7)";
+        phase = new Phase.Deciding(promises);
     }
 
     /**
@@ -156,36 +188,45 @@ final class Proposal {
         if (promised.size() != 1 || full) {
             return new Step.Wait();
         }
+        check(phase instanceof Phase.Preparing(var sent) && sent == null,
+                "a round sends one early ACCEPT, in its first phase (R27)");
+        // A withdrawal makes the operation forget every ACCEPT that it has sent.
+        check(!operation.isSent(), "an early ACCEPT is the first ACCEPT of its operation (R27)");
         Decision.Propose proposal = operation.decideEarly(new Promises(promised, false), ballot, now).orElse(null);
         if (proposal == null || proposal.record().body().value().length() > Bodies.MEDIUM_BYTES) {
             operation.withdrawEarlyAccept();
             return new Step.Wait();
         }
-        early = new EarlyAccept(far, promised.getFirst(), proposal, requiredRows);
+        EarlyAccept early = new EarlyAccept(far, promised.getFirst(), proposal, requiredRows);
+        phase = new Phase.Preparing(early);
         return new Step.AcceptEarly(early);
     }
 
     /** Processes the response to the early ACCEPT. Only an acceptance proves anything: it implies the promise. */
     Step onEarlyResponse(Response response, TrustedTime now) {
-        return early != null && promises == null && response instanceof Response.Accepted
+        return phase instanceof Phase.Preparing(var early) && early != null && response instanceof Response.Accepted
                 ? promisedAfter(early, early.far(), early.basis(), EarlyAccept.Verdict.CONFIRMED, now)
                 : new Step.Wait();
     }
 
     /** Begins with the second phase, for an operation whose record does not depend on the promises. */
     Step skipPrepare(TrustedTime now) {
-        promises = new Promises(List.of(ReplicaValue.NOTHING), false);
-        return propose(promises, now);
+        endFirstPhase(new Promises(List.of(ReplicaValue.NOTHING), false));
+        return proceed(now);
     }
 
     /** What the quorum has promised. The first phase must have ended. */
     Promises promises() {
-        return Objects.requireNonNull(promises);
+        return switch (phase) {
+            case Phase.Preparing _ -> throw new IllegalStateException("no quorum has promised yet");
+            case Phase.Deciding(var promises) -> promises;
+            case Phase.Accepting accepting -> accepting.promises();
+        };
     }
 
     /** Whether the record of the second phase is that of the early ACCEPT. */
     boolean continuesEarlyAccept() {
-        return early != null;
+        return phase instanceof Phase.Accepting accepting && accepting.isEarly();
     }
 
     private Step promisedAfter(EarlyAccept sent, Member member, ReplicaValue held, EarlyAccept.Verdict verdict,
@@ -193,43 +234,49 @@ final class Proposal {
         if (!votes.grant(member)) {
             return new Step.Wait();
         }
-        promises = new Promises(List.of(sent.basis(), held), full);
+        endFirstPhase(new Promises(List.of(sent.basis(), held), full));
         return switch (verdict) {
-            case CONFIRMED -> accept(sent.proposal());
+            case CONFIRMED -> accept(sent.proposal(), true);
             case WITHDRAWN -> {
-                withdraw();
-                yield propose(promises, now);
+                operation.withdrawEarlyAccept();
+                yield proceed(now);
             }
             case UNDECIDED -> new Step.Restart();
         };
     }
 
-    private void withdraw() {
-        early = null;
-        operation.withdrawEarlyAccept();
-    }
-
-    private Step accept(Decision.Propose proposal) {
-        proposed = proposal.result();
+    private Step accept(Decision.Propose proposal, boolean isEarly) {
+        check(proposal.record().accepted().equals(ballot), "a round proposes at its own ballot (R1)");
+        assert !(proposal.result() instanceof Result.Done) || operation.isSent()
+                : "a write counts as sent before its ACCEPT leaves (R13)";
+        assert keepsLock(proposal.record()) : "only the round that finishes a transaction removes its lock (X3)";
+        phase = new Phase.Accepting(promises(), proposal.result(), isEarly);
         votes = Votes.of(configuration);
         isRefused = false;
         return new Step.Accept(proposal.record());
     }
 
+    private boolean keepsLock(StoredRecord proposed) {
+        TransactionLock lock = promises().newest(ballot.epoch()).lock();
+        return lock == null || lock.equals(proposed.header().lock()) || operation.mayRemove(lock);
+    }
+
     /** Whether the record that this round proposes discards a value because a member has no row for the key. */
     boolean discardsValue() {
-        return promises != null && promises.discardValue(ballot.epoch());
+        return promises().discardValue(ballot.epoch());
     }
 
     /** Processes a member's response to ACCEPT. */
     Step onAcceptResponse(Member member, Response response) {
-        if (proposed == null) {
-            return new Step.Wait();
+        if (!(phase instanceof Phase.Accepting accepting)) {
+            throw new IllegalStateException("no ACCEPT has been sent yet");
         }
         return switch (response) {
             case Response.Accepted() -> {
                 votes.grant(member);
-                yield votes.isWon() ? new Step.Done(proposed, votes.granted()) : new Step.Wait();
+                assert !votes.isWon() || votes.granting().size() >= configuration.quorum()
+                        : "a record is chosen when a quorum of distinct members has accepted it (C1)";
+                yield votes.isWon() ? new Step.Done(accepting.result(), votes.granted()) : new Step.Wait();
             }
             default -> refusal(member, response);
         };
@@ -255,15 +302,15 @@ final class Proposal {
         return isRefused ? lost() : new Step.Wait();
     }
 
-    /** Continues after another register was read or written. If the promises have lapsed, ACCEPT is rejected. */
+    /**
+     * Lets the operation decide: when a quorum has promised, and again after another register was read or written. If
+     * the promises have lapsed by then, ACCEPT is rejected.
+     */
     Step proceed(TrustedTime now) {
-        return propose(promises(), now);
-    }
-
-    private Step propose(Promises quorum, TrustedTime now) {
-        return switch (operation.decide(quorum, ballot, now)) {
-            case Decision.Propose proposal -> accept(proposal);
-            case Decision.Resolution(var result) -> new Step.Done(result, votes.granted());
+        check(phase instanceof Phase.Deciding, "a ballot carries one record, which follows the promises (R1)");
+        return switch (operation.decide(promises(), ballot, now)) {
+            case Decision.Propose proposal -> accept(proposal, false);
+            case Decision.Resolution(var result) -> resolved(result);
             case Decision.NeedsBody() -> new Step.NeedsBody();
             case Decision.Full() -> new Step.Full();
             case Decision.NoTrustedTime() -> new Step.NoTrustedTime();
@@ -272,6 +319,12 @@ final class Proposal {
             case Decision.CheckGuard(var guard) -> new Step.CheckGuard(guard);
             case Decision.WriteIdempotencyRecord(var applied) -> new Step.WriteIdempotencyRecord(applied);
         };
+    }
+
+    private Step resolved(Result result) {
+        assert !operation.isSent() || !(result instanceof Result.Failed || result instanceof Result.Refused)
+                : "a write that was sent fails only through a record that outranks its ACCEPT (R10)";
+        return new Step.Done(result, votes.granted());
     }
 
     private Step refusal(Member member, Response response) {

@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.coordinator.write;
 
+import static io.kadmos.dht.runtime.Invariants.check;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -42,6 +44,7 @@ final class SharedRound {
             }
             Decision decision = write.decideAfter(record, gateway.tick(), gateway.trustedTime());
             if (decision instanceof Decision.Propose(var next, var result) && !(result instanceof Result.Chosen)) {
+                check(next.accepted().equals(first.accepted()), "the writes of a round share its ballot (R29)");
                 record = next;
                 results.put(write, result);
             }

@@ -10,8 +10,10 @@ final class DeclineWithdrawsMutant {
     private DeclineWithdrawsMutant() {}
 
     static Proposal.Step onEarlyResponse(Proposal proposal, Response response, TrustedTime now) {
-        if (!(response instanceof Response.Accepted) && Private.get(proposal, "promises") == null) {
-            Private.run(proposal, "withdraw");
+        if (!(response instanceof Response.Accepted)
+                && Private.get(proposal, "phase") instanceof Proposal.Phase.Preparing(var early) && early != null) {
+            Private.set(proposal, "phase", new Proposal.Phase.Preparing(null));
+            ((Operation) Private.get(proposal, "operation")).withdrawEarlyAccept();
         }
         return proposal.onEarlyResponse(response, now);
     }

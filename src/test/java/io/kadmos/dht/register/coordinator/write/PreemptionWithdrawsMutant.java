@@ -11,9 +11,10 @@ final class PreemptionWithdrawsMutant {
     private PreemptionWithdrawsMutant() {}
 
     static Proposal.Step onPrepareResponse(Proposal proposal, Member member, Response response, TrustedTime now) {
-        if (response instanceof Response.Preempted && proposal.continuesEarlyAccept()
-                && Private.get(proposal, "promises") == null) {
-            Private.run(proposal, "withdraw");
+        if (response instanceof Response.Preempted
+                && Private.get(proposal, "phase") instanceof Proposal.Phase.Preparing(var early) && early != null) {
+            Private.set(proposal, "phase", new Proposal.Phase.Preparing(null));
+            ((Operation) Private.get(proposal, "operation")).withdrawEarlyAccept();
         }
         return proposal.onPrepareResponse(member, response, now);
     }

@@ -13,12 +13,16 @@ import static io.kadmos.dht.register.coordinator.write.Samples.put;
 import static io.kadmos.dht.register.coordinator.write.Samples.record;
 import static io.kadmos.dht.register.coordinator.write.Samples.version;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.WriteHistory;
@@ -140,5 +144,37 @@ class ProposalTest {
         ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
         assertThat(new Proposal(operation, CONFIGURATION, ballot(10))
                 .onPrepareResponse(B, new Response.WrongEpoch(ours), TIME)).isEqualTo(new Step.Wait());
+    }
+
+    @Test
+    void proposesNoSecondRecordAtItsBallot() {
+        proposal.onPrepareResponse(A, PROMISED, TIME);
+        assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isInstanceOf(Step.Accept.class);
+        assertThatIllegalStateException().isThrownBy(() -> proposal.proceed(TIME)).withMessageContaining("one record");
+    }
+
+    @Test
+    void decidesNothingBeforeAQuorumHasPromised() {
+        proposal.onPrepareResponse(A, PROMISED, TIME);
+        assertThatIllegalStateException().isThrownBy(() -> proposal.proceed(TIME));
+        assertThatIllegalStateException().isThrownBy(() -> proposal.skipPrepare(TIME)).withMessageContaining("quorum");
+        assertThatIllegalStateException().isThrownBy(() -> proposal.onAcceptResponse(A, new Response.Accepted()));
+        assertThat(operation.isSent()).isFalse();
+    }
+
+    @Test
+    void sendsNoEarlyAcceptForAWriteThatWasSentBefore() {
+        Write sent = SentCases.sentWrite(1).orElseThrow();
+        Proposal next = new Proposal(sent, CONFIGURATION, ballot(10));
+        next.onPrepareResponse(A, PROMISED, TIME);
+        assertThatIllegalStateException().isThrownBy(() -> next.proposeEarly(B, List.of(), TIME));
+        assertThat(sent.isSent()).isTrue();
+    }
+
+    /** Fails if the build runs the tests without the assertions of the product. */
+    @Test
+    void assertsThatItsBallotBelongsToItsConfiguration() {
+        assertThatExceptionOfType(AssertionError.class)
+                .isThrownBy(() -> new Proposal(operation, CONFIGURATION, new Ballot(EPOCH + 1, 10, 1)));
     }
 }
