@@ -1,5 +1,7 @@
 package io.kadmos.platform;
 
+import static io.kadmos.dht.runtime.Invariants.check;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,6 +41,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void write(List<Edit> batch, Runnable durable) {
+        check(loop.isCurrentThread(), "the disk is written on the event loop");
         long sum = bytes;
         for (Edit edit : batch) {
             byte @Nullable [] before = edit.value() == null
@@ -56,6 +59,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public Snapshot snapshot() {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         Copy copy = new Copy();
         snapshots.add(copy);
         bytes = bytes() + copy.keptBytes;
@@ -95,6 +99,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void get(byte[] key, Consumer<Reading> reply) {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         getFrom(entries, key, reply);
     }
 
@@ -105,6 +110,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         scanIn(entries.subMap(from, to), bounds, reply);
     }
 

@@ -37,6 +37,11 @@ record ShiftedClock(EventLoop loop, Duration shift) implements EventLoop {
     }
 
     @Override
+    public boolean isCurrentThread() {
+        return loop.isCurrentThread();
+    }
+
+    @Override
     public Instant wallTime() {
         return loop.wallTime().plus(shift);
     }

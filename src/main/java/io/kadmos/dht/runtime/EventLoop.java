@@ -15,6 +15,14 @@ public interface EventLoop {
     /** Runs a task after a delay, unless the timer is cancelled before. Called on the event loop. */
     Timer schedule(Duration delay, Runnable task);
 
+    /**
+     * Whether the caller runs on the event loop. The ports check this, because the core reaches the outside only
+     * through them. A loop without a thread of its own runs on the thread of its caller.
+     */
+    default boolean isCurrentThread() {
+        return true;
+    }
+
     /** The wall clock, for versions and expiry. It may jump in either direction. Callable from any thread. */
     Instant wallTime();
 

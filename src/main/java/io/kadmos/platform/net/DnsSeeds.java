@@ -35,6 +35,7 @@ public final class DnsSeeds implements Seeds {
 
     @Override
     public void resolve(Consumer<List<Endpoint>> found) {
+        assert loop.isCurrentThread() : "seeds are resolved on the event loop";
         waiting.add(found);
         if (waiting.size() == 1) {
             Thread.ofVirtual().name("seeds").start(() -> {

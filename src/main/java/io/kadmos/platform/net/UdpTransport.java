@@ -142,6 +142,7 @@ public final class UdpTransport implements Transport, AutoCloseable {
 
     /** A closed socket's descriptor may belong to another file by now. */
     private void send(Datagram datagram) {
+        assert loop.isCurrentThread() : "datagrams are sent on the event loop";
         if (!socket.isOpen()) {
             return;
         }

@@ -77,9 +77,15 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
 
     @Override
     public Timer schedule(Duration delay, Runnable task) {
+        assert isCurrentThread() : "timers are set on the event loop";
         long millis = Math.max(1, Math.ceilDiv(delay.toNanos(), NANOS_PER_MILLI));
         long timer = context.setTimer(millis, _ -> run(task));
         return () -> vertx.cancelTimer(timer);
+    }
+
+    @Override
+    public boolean isCurrentThread() {
+        return context.nettyEventLoop().inEventLoop();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.kadmos.platform.rocksdb;
 
+import static io.kadmos.dht.runtime.Invariants.check;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -161,6 +163,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void write(List<Edit> batch, Runnable durable) {
+        check(loop.isCurrentThread(), "the disk is written on the event loop");
         int bytes = bytes(batch);
         long replaced = replacedBytes(batch);
         pendingBytes.addAndGet(bytes);
@@ -176,6 +179,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void get(byte[] key, Consumer<Reading> callback) {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         Edit edit = pending.get(key);
         if (edit != null) {
             callback.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
@@ -209,6 +213,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void getAll(List<byte[]> keys, Consumer<List<Reading>> callback) {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         if (keys.isEmpty()) {
             loop.execute(() -> callback.accept(List.of()));
             return;
@@ -228,6 +233,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         if (pending.size() > MAX_SCANNED_OVERLAY) {
             writer.inOrder(() -> run(store.prepareScan(from, to, bounds, List.of()), callback));
             return;
@@ -250,11 +256,13 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public Snapshot snapshot() {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         return snapshots.take();
     }
 
     @Override
     public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
+        assert loop.isCurrentThread() : "the disk is read on the event loop";
         writer.inOrder(() -> {
             Scanned salvaged = store.salvage(from, to, bounds);
             loop.execute(() -> callback.accept(salvaged));

@@ -24,7 +24,10 @@ final class ClosedDiskTest {
             disk.close();
 
             List<Object> readings = new ArrayList<>();
-            disk.get(bytes("a"), readings::add);
+            new DiskProbe(disk, loop).<Boolean>ask(returned -> {
+                disk.get(bytes("a"), readings::add);
+                returned.accept(true);
+            });
 
             assertThat(readings).isEmpty();
         }

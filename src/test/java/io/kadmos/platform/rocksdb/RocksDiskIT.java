@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +32,7 @@ import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.platform.net.VertxEventLoop;
 
@@ -129,8 +129,13 @@ final class RocksDiskIT {
             return "";
         });
         BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-        EventLoop busy = (EventLoop) Proxy.newProxyInstance(getClass().getClassLoader(),
-                new Class<?>[]{EventLoop.class}, (_, _, arguments) -> tasks.add((Runnable) arguments[0]));
+        EventLoop busy = new FakeLoop() {
+
+            @Override
+            public void execute(Runnable task) {
+                tasks.add(task);
+            }
+        };
         RocksDisk disk = RocksDisk.open(directory, SETTINGS, busy, reason -> {});
 
         for (int i = 0; i < 100; i++) {
