@@ -3,6 +3,7 @@ package io.kadmos.dht.storage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,7 +24,8 @@ import io.kadmos.dht.runtime.EventLoop;
 /**
  * Stores the highest write count that this node has seen of every other disk. These watermarks reveal a disk that was
  * rolled back (protocol.md B1). A watermark becomes durable about two seconds after it was seen, in a batch with
- * others. Above 1,024 watermarks, the least recently seen one is dropped. Event loop only.
+ * others. Above 1,024 watermarks, the least recently seen one is dropped. Force-removed disks do not count
+ * towards that limit and are never dropped, although nobody sees them any more (protocol.md B7). Event loop only.
  */
 public final class PeerWriteWatermarks {
 
@@ -37,6 +39,8 @@ public final class PeerWriteWatermarks {
     private final EventLoop loop;
     /** Ordered from the least to the most recently seen disk. */
     private final Map<Member, Long> watermarks = new LinkedHashMap<>();
+    /** Only an operator adds to this set. Its disks are not in {@link #watermarks}. */
+    private final Set<Member> forceRemoved = new HashSet<>();
     private final Set<Member> unwritten = new LinkedHashSet<>();
     private long writtenEdits;
 
@@ -51,19 +55,30 @@ public final class PeerWriteWatermarks {
      * was rolled back or force-removed (protocol.md B3).
      */
     public void load(Consumer<Optional<StorageException>> loaded) {
-        byte[][] range = Layout.watermarks();
-        disk.scan(range[0], range[1], Bounds.of(MAX_WATERMARKS), scanned -> loaded.accept(switch (scanned) {
-            case Scanned.Unreadable(var reason) ->
-                Optional.of(StorageException.corrupt("write watermarks: " + reason));
-            case Scanned.Entries(var entries, _) -> entries.stream().allMatch(this::loadEntry)
-                    ? Optional.empty()
-                    : Optional.of(StorageException.corrupt("write watermarks: a checksum is wrong"));
-        }));
+        loadFrom(Layout.watermarks()[0], loaded);
+    }
+
+    private void loadFrom(byte[] first, Consumer<Optional<StorageException>> loaded) {
+        disk.scan(first, Layout.watermarks()[1], Bounds.of(MAX_WATERMARKS), scanned -> {
+            switch (scanned) {
+                case Scanned.Unreadable(var reason) ->
+                    loaded.accept(Optional.of(StorageException.corrupt("write watermarks: " + reason)));
+                case Scanned.Entries(var entries, var more) -> {
+                    if (!entries.stream().allMatch(this::loadEntry)) {
+                        loaded.accept(Optional.of(StorageException.corrupt("write watermarks: a checksum is wrong")));
+                    } else if (more) {
+                        loadFrom(Layout.next(entries.getLast().key()), loaded);
+                    } else {
+                        loaded.accept(Optional.empty());
+                    }
+                }
+            }
+        });
     }
 
     /** The highest write count that this node has seen of a disk; 0 if it has seen none. */
     public long of(Member member) {
-        return watermarks.getOrDefault(member, 0L);
+        return forceRemoved.contains(member) ? FORCE_REMOVED : watermarks.getOrDefault(member, 0L);
     }
 
     /** Whether a disk was force-removed (protocol.md B7). */
@@ -73,6 +88,9 @@ public final class PeerWriteWatermarks {
 
     /** Records a disk's write count. The caller does not wait for the write. */
     public void seen(Member member, long edits) {
+        if (forceRemoved.contains(member)) {
+            return;
+        }
         long known = of(member);
         watermarks.remove(member);
         watermarks.put(member, Math.max(known, edits));
@@ -94,7 +112,7 @@ public final class PeerWriteWatermarks {
         List<Edit> batch = new ArrayList<>(lost.size());
         for (Member member : lost) {
             watermarks.remove(member);
-            watermarks.put(member, FORCE_REMOVED);
+            forceRemoved.add(member);
             batch.add(new Edit(Layout.watermark(member), Checksum.append(MetadataFormat.number(FORCE_REMOVED))));
         }
         writtenEdits += batch.size();
@@ -116,9 +134,9 @@ public final class PeerWriteWatermarks {
     private void writeAll() {
         List<Edit> batch = new ArrayList<>(unwritten.size());
         for (Member member : unwritten) {
-            Long edits = watermarks.get(member);
+            long edits = of(member);
             batch.add(new Edit(Layout.watermark(member),
-                    edits == null ? null : Checksum.append(MetadataFormat.number(edits))));
+                    edits == 0 ? null : Checksum.append(MetadataFormat.number(edits))));
         }
         unwritten.clear();
         writtenEdits += batch.size();
@@ -128,7 +146,13 @@ public final class PeerWriteWatermarks {
     /** Returns whether the watermark is intact. */
     private boolean loadEntry(Entry entry) {
         Optional<ByteBuffer> intact = Checksum.verify(entry.value());
-        intact.ifPresent(edits -> watermarks.put(Layout.memberOf(entry.key()), edits.getLong()));
+        intact.map(ByteBuffer::getLong).ifPresent(edits -> {
+            if (edits == FORCE_REMOVED) {
+                forceRemoved.add(Layout.memberOf(entry.key()));
+            } else {
+                watermarks.put(Layout.memberOf(entry.key()), edits);
+            }
+        });
         return intact.isPresent();
     }
 }

@@ -91,6 +91,51 @@ class PeerWriteWatermarksTest {
         assertThat(load().isForceRemoved(ONE)).isTrue();
     }
 
+    @Test
+    void aForceRemovedDiskStaysSoHoweverManyOtherDisksAreSeen() {
+        PeerWriteWatermarks watermarks = load();
+        watermarks.forceRemove(List.of(ONE), () -> {});
+        seeAsManyAsFit(watermarks);
+        assertThat(watermarks.isForceRemoved(ONE)).isTrue();
+
+        PeerWriteWatermarks restarted = load();
+        restarted.seen(member(0), 1);
+        loop.fireTimers();
+        assertThat(restarted.isForceRemoved(ONE)).isTrue();
+        assertThat(load().isForceRemoved(ONE)).isTrue();
+    }
+
+    @Test
+    void aForceRemovalSurvivesARestartWhenTheTableIsFull() {
+        PeerWriteWatermarks watermarks = load();
+        seeAsManyAsFit(watermarks);
+        Member last = member(PeerWriteWatermarks.MAX_WATERMARKS + 2);
+        watermarks.forceRemove(List.of(ONE, last), () -> {});
+        disk.sync();
+
+        PeerWriteWatermarks restarted = load();
+        assertThat(List.of(ONE, last)).allMatch(restarted::isForceRemoved);
+        assertThat(restarted.of(member(PeerWriteWatermarks.MAX_WATERMARKS + 1))).isEqualTo(1);
+    }
+
+    @Test
+    void aPendingWatermarkDoesNotUndoAForceRemoval() {
+        PeerWriteWatermarks watermarks = load();
+        watermarks.seen(ONE, 9);
+        watermarks.forceRemove(List.of(ONE), () -> {});
+        watermarks.seen(ONE, 10);
+        loop.fireTimers();
+        assertThat(load().isForceRemoved(ONE)).isTrue();
+    }
+
+    /** Sees the disks from number 2 on, and writes their watermarks. */
+    private void seeAsManyAsFit(PeerWriteWatermarks watermarks) {
+        for (int i = 0; i < PeerWriteWatermarks.MAX_WATERMARKS; i++) {
+            watermarks.seen(member(i + 2), 1);
+        }
+        loop.fireTimers();
+    }
+
     private PeerWriteWatermarks load() {
         PeerWriteWatermarks watermarks = new PeerWriteWatermarks(disk, loop);
         List<Optional<StorageException>> loaded = new ArrayList<>();
