@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
@@ -37,7 +38,7 @@ class HangingDiskTest {
         scenario.pass(Duration.ofSeconds(5));
         hanging.askReadiness();
         scenario.pass(Duration.ofMillis(10));
-        assertThat(hanging.toString()).contains("DISK_STALLED");
+        assertThat(hanging.says(Readiness.Reason.DISK_STALLED)).as("%s", hanging).isTrue();
         hanging.disk().hang(false);
         scenario.untilReady();
         assertThat(slotsOfTheHanging()).as("a short trouble moves no slot").isPositive();
@@ -83,7 +84,7 @@ class HangingDiskTest {
         scenario.pass(REPLACE_AFTER.plusSeconds(2));
         failing.askReadiness();
         scenario.pass(Duration.ofMillis(10));
-        assertThat(failing.toString()).contains("DISK_WORN");
+        assertThat(failing.says(Readiness.Reason.DISK_WORN)).as("%s", failing).isTrue();
         scenario.until(() -> !scenario.cluster().members(Key.of(KEY)).contains(failing));
         assertThat(RecoveryTest.text(scenario.get(0, KEY))).isEqualTo("hello");
     }
