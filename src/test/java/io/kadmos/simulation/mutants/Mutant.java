@@ -120,7 +120,7 @@ enum Mutant {
             "register.coordinator.write.ExpiredKeptMutant",
             "register.coordinator.write.Write#decide"),
     /** A sealed replica serves requests in the epoch whose rows it hands over. */
-    SEAL_IGNORED(Shape.ORDINARY, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
+    SEAL_IGNORED(Shape.WRITE_AFTER_THE_SEAL, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
     /** A member of the next epoch transfers the state from one current member instead of a majority. */
     TRANSFER_FROM_ONE(Shape.MOVING, "slot.transfer.TransferFromOneMutant", "slot.transfer.StateTransferMerge#add"),
     /** A row survives a state transfer although it is older than the absence that another member reports. */
@@ -206,15 +206,15 @@ enum Mutant {
     FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.coordinator.write.FunctionAppliedOnceMutant",
             "register.coordinator.write.Write#decide"),
     /** Batched updates count as one write. */
-    BATCH_COUNTS_ONCE(Shape.ORDINARY, "record.BatchCountsOnceMutant", "record.AppliedOp#writes"),
+    BATCH_COUNTS_ONCE(Shape.BATCHED_ADDITIONS, "record.BatchCountsOnceMutant", "record.AppliedOp#writes"),
     /** A proposer continues from an arbitrary promise instead of the one with the newest record. */
-    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.write.FirstPromiseTakenMutant",
+    FIRST_PROMISE_TAKEN(Shape.FIRST_PROMISE_IS_STALE, "register.coordinator.write.FirstPromiseTakenMutant",
             "register.coordinator.write.Promises#newest"),
     /** A gateway reports "not applied" for a write that it has sent. */
-    SENT_FORGOTTEN(Shape.ORDINARY, "register.coordinator.write.SentForgottenMutant",
+    SENT_FORGOTTEN(Shape.ADOPTED_AFTER_ITS_DEADLINE, "register.coordinator.write.SentForgottenMutant",
             "register.coordinator.write.Write#isSent"),
     /** A promise is lost when its row is evicted from memory. */
-    DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
+    DEPARTED_FORGOTTEN(Shape.PROMISE_OF_AN_EVICTED_ROW, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
     /** A zone may hold any number of copies of a slot. */
     ZONE_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.ZoneIgnoredMutant",
             "slot.placement.Shares#zoneLimit"),
@@ -243,7 +243,7 @@ enum Mutant {
     VOTE_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_STATE_TRANSFER, "slot.reconfiguration.VoteOfAnyMemberMutant",
             "slot.reconfiguration.ReconfigurationAcceptor#hasVote"),
     /** A node mistakes an older configuration transition for a newer one. */
-    ANY_TRANSITION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
+    ANY_TRANSITION(Shape.LATE_ANNOUNCEMENT, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
     /** After a recovery, not all survivors are asked for their rows. */
     SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant",
             "record.ConfigurationTransition#isOfRecovery"),

@@ -24,6 +24,8 @@ class MutantTest {
 
     /** Every code change alters what a seed does, so the search continues for this many seeds after the known one. */
     private static final long SEARCH = 400;
+    /** A mutant that only a later seed catches is caught by luck, and needs a scripted scenario. */
+    private static final long MAX_KNOWN_SEED = 200;
     private static final Pattern MUTANTS_OF_A_RULE = Pattern.compile("Mutants?:[^.]+");
 
     /** A seed that catches a mutant, or is shortly before such a seed. */
@@ -43,17 +45,25 @@ class MutantTest {
             case READ_WITHOUT_IDENTITY_ROUND -> 34;
             case TRANSFER_FROM_ONE -> 159;
             case FAILED_FROM_PREPARE_ALONE -> 197;
-            case OLDER_EPOCH_READ -> 1524;
-            case ABSENT_AT_ZERO -> 2305;
-            case SEAL_IGNORED -> 2901;
-            case CORRUPT_WITHOUT_PROMISE -> 4669;
-            case FIRST_PROMISE_TAKEN -> 12604171840L;
-            case DEPARTED_FORGOTTEN -> 12604380928L;
-            case SENT_FORGOTTEN -> 12613530211L;
-            case ANY_TRANSITION -> 12621728507L;
-            case BATCH_COUNTS_ONCE -> 23792732082L;
             default -> 1;
         };
+    }
+
+    @Test
+    void noMutantIsPinnedToARareSeed() {
+        assertThat(Stream.of(Mutant.values()).filter(mutant -> seed(mutant) > MAX_KNOWN_SEED)).isEmpty();
+    }
+
+    /** These scenarios leave nothing to timing, so every seed must tell the mutant from the protocol. */
+    @ParameterizedTest
+    @EnumSource(names = {"OLDER_EPOCH_READ", "ABSENT_AT_ZERO", "SEAL_IGNORED", "CORRUPT_WITHOUT_PROMISE",
+            "FIRST_PROMISE_TAKEN", "DEPARTED_FORGOTTEN", "SENT_FORGOTTEN", "ANY_TRANSITION", "BATCH_COUNTS_ONCE"})
+    @Tag("long")
+    void isCaughtWhicheverReplicaHasWhichRole(Mutant mutant) throws Throwable {
+        for (long seed = 1; seed <= 3; seed++) {
+            assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);
+            assertThat(MutantHunt.first(mutant, seed, 1, mutant.shape())).isEqualTo(seed);
+        }
     }
 
     @Test

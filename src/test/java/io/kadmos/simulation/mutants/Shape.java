@@ -1,10 +1,14 @@
 package io.kadmos.simulation.mutants;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
+import io.kadmos.dht.register.ReplicaScenarios;
+import io.kadmos.dht.register.coordinator.write.BatchCases;
 import io.kadmos.dht.register.coordinator.write.EarlyCases;
 import io.kadmos.dht.register.coordinator.write.IdempotencyRecordCases;
 import io.kadmos.dht.register.coordinator.write.KeyedWriteCases;
@@ -13,6 +17,8 @@ import io.kadmos.dht.register.replica.EarlyOverAnAbsence;
 import io.kadmos.dht.register.transaction.InterleavedCollects;
 import io.kadmos.dht.register.transaction.ReleasedLayout;
 import io.kadmos.dht.register.upkeep.LockInANewEpoch;
+import io.kadmos.dht.runtime.InvariantError;
+import io.kadmos.dht.runtime.Invariants;
 import io.kadmos.dht.slot.transfer.EqualToItself;
 import io.kadmos.dht.slot.transfer.LargeSlotRenewal;
 import io.kadmos.dht.slot.transfer.StoredLate;
@@ -39,7 +45,6 @@ import io.kadmos.simulation.scenarios.RecoveryScenarios;
 import io.kadmos.simulation.scenarios.RepairScenarios;
 import io.kadmos.simulation.scenarios.RetryScenarios;
 import io.kadmos.simulation.scenarios.SnapshotScenarios;
-import io.kadmos.simulation.scenarios.StragglerScenario;
 import io.kadmos.simulation.scenarios.TransactionScenarios;
 import io.kadmos.simulation.scenarios.UpgradeScenarios;
 import io.kadmos.simulation.scenarios.WatchScenarios;
@@ -269,11 +274,24 @@ public enum Shape {
     /** A promise is forgotten in a restart while two gateways write. */
     PROMISE_LOST_IN_A_RESTART(CompetingWritersScenario::forgottenInARestart),
     /** A promise is lost with a corrupt row while two gateways write. */
-    PROMISE_LOST_WITH_A_ROW(CompetingWritersScenario::forgottenWithACorruptRow),
+    PROMISE_LOST_WITH_A_ROW(rare("two writes replace one version", ReplicaScenarios::promiseOfACorruptRow)),
+    /** A row with a promise leaves the cache while two gateways write. */
+    PROMISE_OF_AN_EVICTED_ROW(rare("two writes replace one version", ReplicaScenarios::promiseOfAnEvictedRow)),
+    /** The member that promises first has missed a write. */
+    FIRST_PROMISE_IS_STALE(rare("a condition on a replaced version holds", ReplicaScenarios::firstPromiseIsStale)),
+    /** A read adopts a write whose deadline has passed. */
+    ADOPTED_AFTER_ITS_DEADLINE(
+            rare("an applied write is reported as not applied", ReplicaScenarios::adoptedAfterItsDeadline)),
+    /** A write arrives after a majority has accepted the next members. */
+    WRITE_AFTER_THE_SEAL(rare("a sealed epoch acknowledges a write", ReplicaScenarios::writeAfterTheSeal)),
+    /** A member learns of the first epoch again when it serves the second. */
+    LATE_ANNOUNCEMENT(rare("a member leaves its epoch for an older one", ReplicaScenarios::lateAnnouncement)),
+    /** Additions without an Idempotency-Key share a round. */
+    BATCHED_ADDITIONS(rare("fencing tokens do not rise", BatchCases::fencesOfABatch)),
     /** A client reads a record from an older epoch that only a few members hold. */
-    STRAGGLER_READ(StragglerScenario::readWhereItIs),
+    STRAGGLER_READ(rare("a value that was read disappears", ReplicaScenarios::stragglerRead)),
     /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
-    STRAGGLER_DENIED(StragglerScenario::deniedWhereItIsNot),
+    STRAGGLER_DENIED(rare("a value appears without a write", ReplicaScenarios::stragglerDenied)),
     /** A preempted write reads a chosen record that is older than its own ACCEPT. */
     PREDECESSOR_READ(rare("a write that may yet be applied counts as not sent", SentCases::readsItsPredecessor)),
     /** Only a member that is in no quorum of the others holds a record. */
@@ -376,6 +394,21 @@ public enum Shape {
 
     /** Runs a seed and returns the result. */
     public Ending ending(long seed) {
-        return endings.apply(seed);
+        try {
+            return endings.apply(seed);
+        } catch (AssertionError | InvariantError | IllegalStateException thrown) {
+            if (!isCheckOfTheCore(thrown)) {
+                throw thrown;
+            }
+            return Ending.contradiction("the core threw " + thrown);
+        }
+    }
+
+    /** A simulated loop reports what a task throws as a finding, but the fixtures of a few classes let it through. */
+    private static boolean isCheckOfTheCore(Throwable thrown) {
+        StackTraceElement origin = thrown.getStackTrace()[0];
+        return thrown instanceof InvariantError || origin.getClassName().equals(Invariants.class.getName())
+                || (thrown instanceof AssertionError && Files.exists(Path.of("src/main/java",
+                        origin.getClassName().replaceAll("\\$.*", "").replace('.', '/') + ".java")));
     }
 }

@@ -4,9 +4,7 @@ import static io.kadmos.simulation.script.Facts.areActive;
 import static io.kadmos.simulation.script.Facts.hasWritten;
 
 import java.time.Duration;
-import java.util.Set;
 
-import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.simulation.SimulationOptions;
@@ -51,20 +49,6 @@ public final class CompetingWritersScenario {
             script.within(Duration.ofSeconds(40), areActive(script.nearest().subList(0, 3), 2));
             Conditions isAbsent = new Conditions(null, new Tags.Any());
             competitors.write(isAbsent, () -> script.restart(competitors.promiser));
-        });
-    }
-
-    /** The promise is forgotten because the row is corrupted after its eviction from memory. */
-    public static Ending forgottenWithACorruptRow(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 4).withSpares(0, 3).withTinyCache(), script -> {
-            CompetingWritersScenario competitors = new CompetingWritersScenario(script);
-            Version old = script.put(competitors.first, "old");
-            script.pass(Duration.ofSeconds(1));
-            Conditions isOld = new Conditions(new Tags.OneOf(Set.of(old)), null);
-            competitors.write(isOld, () -> {
-                script.corrupt(competitors.promiser);
-                script.get(competitors.promiser, "a key that takes the place of the other in memory");
-            });
         });
     }
 

@@ -323,11 +323,6 @@ public final class ScriptedScenario {
         return node(through).get(Key.of(key()), Consistency.LINEARIZABLE, Call.within(Scenario.TIMEOUT));
     }
 
-    /** Reads the given key and ignores the result. */
-    public void get(int through, String key) {
-        scenario.get(through, key);
-    }
-
     /** Reads the key and returns the value, "nothing", or the reason why the read failed. */
     public String read(int through) {
         return text(reply(beginGet(through)));
