@@ -7,7 +7,7 @@ import random
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
-from socket import timeout as SocketTimeout
+from socket import timeout as socket_timeout
 
 from ._cancellation import Cancellation
 from ._connections import BROKEN, Connection, Node, Response, is_certificate_rejected, tls_advice
@@ -172,7 +172,7 @@ class _Call:
             raise
         except BROKEN as error:
             self.request.cancellation.check()
-            if isinstance(error, SocketTimeout):
+            if isinstance(error, socket_timeout):
                 self.owed_seconds = max(self.owed_seconds, self.full_timeout)
             node.close()  # behind a load balancer, the idle connections may all lead to the same machine
             advice = tls_advice(error)
