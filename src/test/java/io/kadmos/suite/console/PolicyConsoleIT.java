@@ -1,13 +1,18 @@
 package io.kadmos.suite.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Request;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +29,8 @@ import io.kadmos.testing.HostNetwork;
 @ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
 @Tag("long")
 final class PolicyConsoleIT {
+
+    private static final Set<String> REPEATED = Set.of("idempotency-key", "if-none-match", "destination");
 
     @RegisterExtension
     @AutoClose
@@ -59,6 +66,39 @@ final class PolicyConsoleIT {
             Browser.confirm(page);
             assertThat(page.locator("#value")).hasValue("the state");
             Browser.assertLegible(page, "console-history");
+        }
+    }
+
+    /** A browser repeats a request whose connection breaks, and the first copy may arrive later. */
+    @Test
+    void aDelayedCopyOfAWriteBringsBackNoDeletedKey(@TempDir Path directory) throws IOException {
+        Path policies = Files.writeString(directory.resolve("policies.yaml"),
+                "policies: [{prefix: tofu/, history: {prefix: old/, keep: 1d}}]");
+        try (RunningGateway node = RunningGateway.start("--kadmos.policies.file=" + policies,
+                "--kadmos.replication.factor=1")) {
+            String keys = "http://127.0.0.1:" + node.port("local.server.port") + "/console/keys.html";
+            Page page = browser.open(1360, 900, ColorScheme.LIGHT);
+            page.navigate(keys);
+            page.locator("#create").click();
+            page.locator("#name").fill("tofu/a");
+            page.locator("#value").fill("first");
+            Request creation = page.waitForRequest(it -> it.method().equals("PUT"), page.locator("#save")::click);
+            assertThat(page.locator("#outcome")).hasText("Saved.");
+            node.put("/kv/tofu/a", "second");
+            page.reload();
+            page.locator("#versions").getByText("Revert").click();
+            Request revert = page.waitForRequest(it -> it.method().equals("COPY"), () -> Browser.confirm(page));
+            assertThat(page.locator("#value")).hasValue("first");
+            node.send("DELETE", "/kv/tofu/a", "");
+
+            for (Request copy : List.of(creation, revert)) {
+                String[] headers = copy.headers().entrySet().stream().filter(each -> REPEATED.contains(each.getKey()))
+                        .map(each -> each.getKey() + ": " + each.getValue()).toArray(String[]::new);
+                var response = node.send(copy.method(), URI.create(copy.url()).getRawPath(), "", headers);
+                assertEquals(2, response.statusCode() / 100, response.body());
+            }
+
+            assertEquals(404, node.get("/kv/tofu/a").statusCode());
         }
     }
 }
