@@ -151,8 +151,8 @@ public final class TokenCommand implements Action {
         }
 
         /**
-         * Revokes by hash, so that a delayed copy cannot revoke a later token with the same name. Without a valid token,
-         * it repeats one revocation, which completes the others too. Returns all revocations of the name.
+         * Revokes by hash, so that a delayed copy cannot revoke a later token with the same name. Without a valid
+         * token, it repeats one revocation, which completes the others too. Returns all revocations of the name.
          */
         private Json revoke(AccessRequests cluster, Json listing) {
             List<Json> earlier = named(listing, "revoked");
