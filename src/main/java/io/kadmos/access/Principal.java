@@ -69,6 +69,11 @@ public final class Principal {
         }
     }
 
+    /** Whether {@link #require} would pass. */
+    public boolean allows(Action action, Key key) {
+        return action.permissions().stream().allMatch(needed -> allows(needed, key));
+    }
+
     public boolean allows(Permission permission, Key key) {
         return current.get().allows(permission, key);
     }

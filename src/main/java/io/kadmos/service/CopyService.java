@@ -54,6 +54,11 @@ public final class CopyService {
             return isMove ? source : null;
         }
 
+        boolean isAllowed(Principal principal) {
+            return principal.allows(Action.READ, source) && principal.allows(Action.PUT, destination)
+                    && (!isMove || principal.allows(Action.DELETE, source));
+        }
+
         void authorize(Principal principal) {
             principal.require(Action.READ, source);
             principal.require(Action.PUT, destination);

@@ -33,7 +33,7 @@ import io.kadmos.service.value.FolderMarker;
  */
 @Component
 public record FolderService(KeyValueService values, CopyService copies, PolicyEnforcer policies,
-        GatewaySettings settings) {
+        EarlierAttempts attempts, GatewaySettings settings) {
 
     static final int CONCURRENT_DELETES = 64;
 
@@ -74,10 +74,10 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
     }
 
     /** Creates the marker of a folder. @throws Problem if it exists */
-    public Written create(Requester requester, Key folder) throws IOException {
+    public Written create(Requester requester, Key folder, Optional<String> idempotencyKey) throws IOException {
         return values.put(requester, folder,
                 new Content(FolderMarker.TYPE, Body.NOT_ENCODED, 0, InputStream.nullInputStream()),
-                WriteOptions.ifUnchanged(Optional.empty()));
+                WriteOptions.ifUnchanged(Optional.empty()).withIdempotencyKey(idempotencyKey));
     }
 
     /** Checks that the principal may see and delete every key of a folder. @throws Problem if not */
@@ -86,15 +86,15 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
         requester.principal().require(Action.DELETE, folder);
     }
 
-    /** Deletes all keys of a folder, and then its marker. */
-    public Result delete(Requester requester, Key folder) {
+    /** Deletes all keys of a folder, and then its marker, which records the success. */
+    public Result delete(Requester requester, Key folder, Optional<String> idempotencyKey) {
         authorizeDelete(requester, folder);
         FolderWalk walk = new FolderWalk(values, requester);
         walk.forEach(folder, CONCURRENT_DELETES, entry -> {
             values.delete(requester, entry.key(), WriteOptions.NONE);
             return true;
         });
-        walk.then(folder, () -> values.delete(requester, folder, WriteOptions.NONE));
+        walk.then(folder, () -> values.delete(requester, folder, WriteOptions.NONE.withIdempotencyKey(idempotencyKey)));
         return walk.result();
     }
 
@@ -104,9 +104,9 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
      * @param replacedFile has the name of the destination, and is deleted last
      * @throws Problem if the transfer is refused or cannot begin
      */
-    public Result transfer(Requester requester, Transfer transfer, boolean withMembers, Optional<Found> replacedFile)
-            throws IOException {
-        return new FolderTransfer(this, requester, transfer, withMembers).run(replacedFile);
+    public Result transfer(Requester requester, Transfer transfer, boolean withMembers, Optional<Found> replacedFile,
+            Optional<String> idempotencyKey) throws IOException {
+        return new FolderTransfer(this, requester, transfer, withMembers).run(replacedFile, idempotencyKey);
     }
 
     /** Returns false if the key has been written or deleted since it was found. */

@@ -81,7 +81,7 @@ final class FolderTransfer {
         this.ofSource = new OwnedMarker(folders, requester, Action.DELETE, source, null);
     }
 
-    Result run(Optional<Found> replacedFile) throws IOException {
+    Result run(Optional<Found> replacedFile, Optional<String> idempotencyKey) throws IOException {
         Mode mode = plan();
         Version since = takeDestination(mode);
         walk.then(source, this::takeSource);
@@ -97,7 +97,7 @@ final class FolderTransfer {
         if (walk.hasFailedWithoutChange() && !isResumed()) {
             walk.always(destination, this::restoreMarkers);
         }
-        walk.then(destination, () -> finish(mode));
+        walk.then(destination, () -> finish(mode, idempotencyKey));
         replacedFile.ifPresent(file -> walk.then(file.key(), () -> folders.deleteIfUnchanged(requester, file)));
         return walk.result();
     }
@@ -274,14 +274,20 @@ final class FolderTransfer {
                 && folders.find(requester, Key.of(name)).isPresent();
     }
 
-    /** If the source was half of another unfinished move, the destination is that half now. */
-    private void finish(Mode mode) throws IOException {
-        if (!transfer.isMove() || ofSource.delete()) {
-            var _ = ofDestination.write(ofSource.state()
-                    .filter(other -> transfer.isMove() && other.isOfMove() && mode != Mode.REVERSE
-                            && !other.is(other.role(), destination))
-                    .map(other -> other.withoutAge().contentType()).orElse(FolderMarker.TYPE));
+    /**
+     * If the source was half of another unfinished move, the destination is that half now. The write that ends the
+     * marker's protection also records the success, so that no repetition finds neither and replaces the moved files.
+     */
+    private void finish(Mode mode, Optional<String> idempotencyKey) throws IOException {
+        if (transfer.isMove() && !ofSource.delete()) {
+            folders.attempts().rememberTransfer(requester, transfer, idempotencyKey);
+            return;
         }
+        String type = ofSource.state()
+                .filter(other -> transfer.isMove() && other.isOfMove() && mode != Mode.REVERSE
+                        && !other.is(other.role(), destination))
+                .map(other -> other.withoutAge().contentType()).orElse(FolderMarker.TYPE);
+        ofDestination.writeLast(type, EarlierAttempts.keyOfLastMarker(transfer, idempotencyKey));
     }
 
     private Key renamed(Found entry, Key from, Key to) {

@@ -165,48 +165,50 @@ public final class LockService {
         if (isForced) {
             requireDelete(requester, key, "an UNLOCK without a body is a forced unlock");
         }
-        WriteOutcome outcome = releases.run(requester, key, options.conditions(), found -> isForced
-                ? forcedRelease(requester, key, options, found)
-                : releaseByHolder(requester, key, claim, options.conditions(), found));
+        ClientWrite delete = new ClientWrite(requester.whileAllowed(isForced ? Action.DELETE : Action.UPDATE, key), key,
+                ClientWrite.Kind.UNLOCK, options, new ClientWrite.Delete());
+        WriteOutcome outcome = store.anyEarlierOutcome(delete);
+        if (outcome == null) {
+            outcome = releases.run(requester, key, options.conditions(),
+                    found -> isForced ? forcedRelease(delete, found) : releaseByHolder(delete, claim, found));
+        }
         if (outcome instanceof Refused(Result refusal)) {
             return reserve(requester, refusal);
         }
         Written written = results.written(outcome, !isForced || options.idempotencyKey().isPresent());
-        requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
+        if (written.replicas() > 0) {
+            requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
+        }
         return reserve(requester, new Done(written));
     }
 
-    /** Sends the delete even if a condition is false, because only the write recognizes a retry. */
-    private ReadThenWrite.Step forcedRelease(Requester requester, Key key, WriteOptions options,
-            Optional<Read.Value> found) throws IOException {
-        states.requireNoState(requester, found);
-        return delete(requester.whileAllowed(Action.DELETE, key), key, options);
+    private ReadThenWrite.Step forcedRelease(ClientWrite delete, Optional<Read.Value> found) throws IOException {
+        states.requireNoState(delete.requester(), found);
+        return unchanged -> policies.write(delete.with(unchanged));
     }
 
-    private ReadThenWrite.Step releaseByHolder(Requester requester, Key key, Bytes claim, Conditions conditions,
-            Optional<Read.Value> found) {
+    private ReadThenWrite.Step releaseByHolder(ClientWrite delete, Bytes claim, Optional<Read.Value> found) {
+        Key key = delete.key();
         Optional<Version> version = found.map(Read.Value::version);
-        if (!conditions.hold(version)) {
+        if (!delete.options().conditions().hold(version)) {
             return _ -> new PreconditionFailed(version);
         }
         if (found.isEmpty()) {
-            return _ -> new Refused(new Absent());
+            return _ -> {
+                store.rememberUnchanged(delete);
+                return new Refused(new Absent());
+            };
         }
         Body stored = found.get().body();
         if (!Marks.isLock(stored)) {
-            requireDelete(requester, key, "the value was not created by LOCK");
+            requireDelete(delete.requester(), key, "the value was not created by LOCK");
         }
         if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
             return _ -> new Refused(new Held(stored));
         }
-        return delete(requester.whileAllowed(Marks.isLock(stored) ? Action.UPDATE : Action.DELETE, key), key,
-                WriteOptions.NONE);
-    }
-
-    private ReadThenWrite.Step delete(Requester requester, Key key, WriteOptions options) {
+        Requester allowed = delete.requester().whileAllowed(Marks.isLock(stored) ? Action.UPDATE : Action.DELETE, key);
         return unchanged -> policies
-                .write(new ClientWrite(requester, key, ClientWrite.Kind.UNLOCK, options.with(unchanged),
-                        new ClientWrite.Delete()));
+                .write(new ClientWrite(allowed, key, delete.kind(), delete.options().with(unchanged), delete.change()));
     }
 
     private Reserved<Result> reserve(Requester requester, Result result) throws IOException {

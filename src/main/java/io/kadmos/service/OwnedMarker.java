@@ -53,16 +53,21 @@ final class OwnedMarker {
 
     /** Returns the new version. @throws Problem if another request has changed the marker */
     Version write(String type) throws IOException {
-        Version written = change(type);
+        Version written = change(type, Optional.empty());
         version = Optional.of(written);
         return written;
+    }
+
+    /** Like {@link #write}, for the write that records the success of a transfer. */
+    void writeLast(String type, Optional<String> idempotencyKey) throws IOException {
+        version = Optional.of(change(type, idempotencyKey));
     }
 
     /** Deletes the marker. Returns false if another request has written it. */
     boolean delete() throws IOException {
         try {
             if (version.isPresent()) {
-                var _ = change(null);
+                var _ = change(null, Optional.empty());
             }
             return true;
         } catch (Problem problem) {
@@ -82,8 +87,9 @@ final class OwnedMarker {
         }
     }
 
-    private Version change(@Nullable String type) throws IOException {
-        return values.mark(requester, action, folder, type, WriteOptions.ifUnchanged(version).withMovedFrom(movedFrom))
-                .applied().version();
+    private Version change(@Nullable String type, Optional<String> idempotencyKey) throws IOException {
+        WriteOptions options = WriteOptions.ifUnchanged(version).withMovedFrom(movedFrom);
+        return values.mark(requester, action, folder, type, options.withIdempotencyKey(idempotencyKey)).applied()
+                .version();
     }
 }

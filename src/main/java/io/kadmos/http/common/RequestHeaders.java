@@ -54,6 +54,12 @@ public final class RequestHeaders {
                 : Optional.of(WriteOptions.checked(given.size() > 1 ? "" : given.getFirst()));
     }
 
+    /** Like {@link #idempotencyKey}, for the requests that have always accepted a malformed one, and ignore it. */
+    public static Optional<String> wellFormedIdempotencyKey(HttpServletRequest request) {
+        List<String> given = Collections.list(request.getHeaders("Idempotency-Key"));
+        return given.size() == 1 ? Optional.of(given.getFirst()).filter(WriteOptions::isWellFormed) : Optional.empty();
+    }
+
     /** The content type of a request's body. @throws Problem if it is malformed or too long */
     public static String contentType(HttpServletRequest request) {
         List<String> headers = Collections.list(request.getHeaders("Content-Type"));

@@ -17,6 +17,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Written;
 import io.kadmos.http.batch.Batches;
 import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.EntityTags;
@@ -35,6 +36,7 @@ import io.kadmos.http.webdav.Destinations;
 import io.kadmos.http.webdav.Folders;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.service.CopyService;
+import io.kadmos.service.EarlierAttempts;
 import io.kadmos.service.KeyValueService;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
@@ -42,7 +44,7 @@ import io.kadmos.service.limits.Reserved;
 /** {@code /kv/}: passes each request to its handler, and handles the reads of one key. */
 @Component
 record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes, Locks locks, Listings listings,
-        Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies)
+        Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies, EarlierAttempts attempts)
         implements
             FrontEnd {
 
@@ -124,7 +126,10 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         var _ = folders.requireSingleKey(exchange, transfer.source());
         WriteOptions options = RequestHeaders.writeOptions(request,
                 new Query(request.getQueryString()).once(Parameter.TTL));
-        exchange.stored(copies.transfer(exchange.requester(), transfer, options));
+        Optional<Written> earlier = transfer.isMove() || transfer.source().equals(transfer.destination())
+                ? Optional.empty()
+                : attempts.ofPut(exchange.requester(), transfer.destination(), options.idempotencyKey());
+        exchange.stored(earlier.isPresent() ? earlier.get() : copies.transfer(exchange.requester(), transfer, options));
     }
 
     private static boolean isUpdate(HttpServletRequest request) {

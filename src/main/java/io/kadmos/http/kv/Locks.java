@@ -126,8 +126,9 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
         Conditions conditions = RequestHeaders.conditionsOfMutation(request);
         BodyRules.requireLength(request);
         try (Reserved<Bytes> claim = bodies.read(request)) {
-            WriteOptions options = new WriteOptions(conditions,
-                    claim.get().length() == 0 ? RequestHeaders.idempotencyKey(request) : Optional.empty(), null);
+            WriteOptions options = new WriteOptions(conditions, claim.get().length() == 0
+                    ? RequestHeaders.idempotencyKey(request)
+                    : RequestHeaders.wellFormedIdempotencyKey(request), null);
             respond(exchange, key, locks.release(exchange.requester(), key, claim.get(), options), _ -> {});
         }
     }

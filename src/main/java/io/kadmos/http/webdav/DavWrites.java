@@ -3,6 +3,7 @@ package io.kadmos.http.webdav;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,6 +16,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.Written;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.EntityTags;
@@ -30,6 +32,7 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.CopyService;
 import io.kadmos.service.CopyService.Transfer;
+import io.kadmos.service.EarlierAttempts;
 import io.kadmos.service.FolderService;
 import io.kadmos.service.FolderService.Failure;
 import io.kadmos.service.api.Content;
@@ -46,12 +49,14 @@ final class DavWrites {
     private static final int MAX_FOLDER_REQUESTS = 32;
 
     private final FolderService folders;
+    private final EarlierAttempts attempts;
     private final KeyPath paths;
     private final BodyReader bodies;
     private final SharedPool running = new SharedPool();
 
     DavWrites(FolderService folders, KeyPath paths, BodyReader bodies) {
         this.folders = folders;
+        this.attempts = folders.attempts();
         this.paths = paths;
         this.bodies = bodies;
     }
@@ -62,12 +67,18 @@ final class DavWrites {
         Content sent = RequestBody.content(exchange.request(), null);
         String time = exchange.request().getHeader(FILE_TIME);
         String type = time == null ? sent.contentType() : withFileTime(sent.contentType(), time);
-        requireParent(exchange, key);
-        if (folder(requester, key).isPresent() && file(requester, key).isEmpty()) {
-            throw notAllowed("a folder has this name");
+        Optional<Written> earlier = attempts.ofPut(requester, key, options.idempotencyKey());
+        if (earlier.isPresent()) {
+            sent.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
+            exchange.stored(earlier.get());
+        } else {
+            requireParent(exchange, key);
+            if (folder(requester, key).isPresent() && file(requester, key).isEmpty()) {
+                throw notAllowed("a folder has this name");
+            }
+            exchange.stored(folders.values().put(requester, key,
+                    new Content(type, sent.contentEncoding(), sent.length(), sent.bytes()), options));
         }
-        exchange.stored(folders.values().put(requester, key,
-                new Content(type, sent.contentEncoding(), sent.length(), sent.bytes()), options));
         if (time != null) {
             exchange.response().setHeader(FILE_TIME, "accepted");
         }
@@ -92,6 +103,12 @@ final class DavWrites {
         if (new RequestBody(exchange.request()).read() >= 0) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "MKCOL must not have a body");
         }
+        Optional<String> idempotencyKey = RequestHeaders.wellFormedIdempotencyKey(exchange.request());
+        Optional<Written> earlier = folderName(name).flatMap(each -> attempts.ofPut(requester, each, idempotencyKey));
+        if (earlier.isPresent()) {
+            exchange.written(earlier.get(), HttpServletResponse.SC_CREATED);
+            return;
+        }
         Problem exists = notAllowed("a file or folder with this name exists");
         if (folder(requester, name).isPresent() || file(requester, asFile(name)).isPresent()) {
             throw exists;
@@ -99,22 +116,29 @@ final class DavWrites {
         requireParent(exchange, name);
         RequestAudit.name(exchange.request(), asFolder(name));
         try {
-            exchange.written(folders.create(requester, asFolder(name)), HttpServletResponse.SC_CREATED);
+            exchange.written(folders.create(requester, asFolder(name), idempotencyKey), HttpServletResponse.SC_CREATED);
         } catch (Problem problem) {
             throw problem.kind() == Kind.PRECONDITION_FAILED ? exists : problem;
         }
     }
 
+    /** An earlier attempt may have deleted a file or a folder, whichever has the name now. */
     void delete(Exchange exchange, Key name) throws IOException {
         Requester requester = exchange.requester();
         requester.principal().requireInFolder(Permission.READ, name);
-        if (file(requester, name).isPresent()) {
+        Optional<String> idempotencyKey = RequestHeaders.wellFormedIdempotencyKey(exchange.request());
+        Optional<Written> earlier = fileName(name).flatMap(each -> attempts.ofDelete(requester, each, idempotencyKey))
+                .or(() -> folderName(name).flatMap(each -> attempts.ofDelete(requester, each, idempotencyKey)));
+        if (earlier.isPresent()) {
+            exchange.written(earlier.get(), HttpServletResponse.SC_NO_CONTENT);
+        } else if (file(requester, name).isPresent()) {
             WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
             exchange.written(folders.values().delete(requester, name, options), HttpServletResponse.SC_NO_CONTENT);
         } else {
             Key folder = folder(requester, name).orElseThrow(Folders::notFound);
             var _ = includesMembers(exchange.request());
-            onFolder(exchange, folder, HttpServletResponse.SC_NO_CONTENT, detached -> folders.delete(detached, folder));
+            onFolder(exchange, folder, HttpServletResponse.SC_NO_CONTENT,
+                    detached -> folders.delete(detached, folder, idempotencyKey));
         }
     }
 
@@ -127,6 +151,10 @@ final class DavWrites {
         if (from.startsWith(to) || to.startsWith(from)) {
             throw new Problem(Kind.FORBIDDEN, "the source and the destination must differ, and neither may contain the"
                     + " other");
+        }
+        Optional<String> idempotencyKey = RequestHeaders.wellFormedIdempotencyKey(exchange.request());
+        if (tryRespondToRepetition(exchange, asked, idempotencyKey)) {
+            return;
         }
         boolean isFile = file(requester, name).isPresent();
         Transfer transfer = new Transfer(isFile ? name : folder(requester, name).orElseThrow(Folders::notFound),
@@ -149,7 +177,25 @@ final class DavWrites {
         replaced.ifPresent(file -> folders.policies().requireReplaceable(file.key()));
         onFolder(exchange, transfer.source(),
                 isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_NO_CONTENT,
-                detached -> folders.transfer(detached, transfer, withMembers, replaced));
+                detached -> folders.transfer(detached, transfer, withMembers, replaced, idempotencyKey));
+    }
+
+    /** Responds and returns true if an earlier attempt has transferred a folder or a file of these names. */
+    private boolean tryRespondToRepetition(Exchange exchange, Transfer asked, Optional<String> idempotencyKey) {
+        Requester requester = exchange.requester();
+        Optional<Written> ofFolder = folderName(asked.source())
+                .flatMap(from -> folderName(asked.destination())
+                        .map(to -> new Transfer(from, to, asked.isMove(), asked.overwrites())))
+                .flatMap(transfer -> attempts.ofTransfer(requester, transfer, idempotencyKey));
+        if (ofFolder.isPresent()) {
+            exchange.written(ofFolder.get(), HttpServletResponse.SC_NO_CONTENT);
+            return true;
+        }
+        Optional<Written> ofFile = fileName(asked.source())
+                .filter(from -> !asked.isMove() && requester.principal().allows(Action.READ, from))
+                .flatMap(_ -> attempts.ofPut(requester, asFile(asked.destination()), idempotencyKey));
+        ofFile.ifPresent(exchange::stored);
+        return ofFile.isPresent();
     }
 
     /** A file replaces only an empty folder, because its sender has probably meant to put it into the folder. */
@@ -255,13 +301,21 @@ final class DavWrites {
     }
 
     private Optional<Found> file(Requester requester, Key name) {
-        return name.text().endsWith("/") ? Optional.empty() : folders.find(requester, name);
+        return fileName(name).flatMap(file -> folders.find(requester, file));
     }
 
     private Optional<Key> folder(Requester requester, Key name) {
-        return asFile(name).length() < paths.names().maxBytes()
-                ? Optional.of(asFolder(name)).filter(folder -> folders.exists(requester, folder))
-                : Optional.empty();
+        return folderName(name).filter(folder -> folders.exists(requester, folder));
+    }
+
+    /** Empty if no file can have this name. */
+    private static Optional<Key> fileName(Key name) {
+        return Optional.of(name).filter(_ -> !name.text().endsWith("/"));
+    }
+
+    /** Empty if no folder can have this name. */
+    private Optional<Key> folderName(Key name) {
+        return asFile(name).length() < paths.names().maxBytes() ? Optional.of(asFolder(name)) : Optional.empty();
     }
 
     private Key asFile(Key name) {

@@ -40,6 +40,10 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
         return new WriteOptions(others, idempotencyKey, timeToLive, movedFrom, keepsExpiry, lastWrite);
     }
 
+    public WriteOptions withIdempotencyKey(Optional<String> other) {
+        return new WriteOptions(conditions, other, timeToLive, movedFrom, keepsExpiry, lastWrite);
+    }
+
     public WriteOptions withTimeToLive(@Nullable Duration other) {
         return new WriteOptions(conditions, idempotencyKey, other, movedFrom, keepsExpiry, lastWrite);
     }
@@ -83,10 +87,15 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
                 : withTimeToLive(ttl.map(TimeToLive::parse).orElse(null));
     }
 
+    /** Whether a text can be an Idempotency-Key. */
+    public static boolean isWellFormed(String idempotencyKey) {
+        return !idempotencyKey.isEmpty() && idempotencyKey.length() <= MAX_LENGTH
+                && idempotencyKey.chars().allMatch(c -> c > ' ' && c < 0x7f);
+    }
+
     /** Validates and returns an Idempotency-Key. @throws Problem if it is malformed */
     public static String checked(String idempotencyKey) {
-        if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_LENGTH
-                || !idempotencyKey.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
+        if (!isWellFormed(idempotencyKey)) {
             throw new Problem(Kind.BAD_REQUEST,
                     "Idempotency-Key must be 1 to " + MAX_LENGTH + " visible ASCII characters");
         }

@@ -53,8 +53,17 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
             case ClientWrite.Apply _, ClientWrite.Delete _ ->
                 throw new IllegalArgumentException("the write must be a put");
         };
-        return new ReadThenWrite(store, ATTEMPTS).run(write.requester(), write.key(), write.options().conditions(),
-                found -> found.isPresent() ? put.compare(found.get()) : put::create);
+        Conditions conditions = write.options().conditions();
+        // No attempt can have met its bytes in a key that was never written, so a first put needs only this one read.
+        if (write.options().idempotencyKey().isPresent()
+                && store.findLastWrite(write.requester(), write.key()).version() == null) {
+            WriteOutcome outcome = put.create(conditions.andUnchanged(Optional.empty()));
+            if (!(outcome instanceof PreconditionFailed(var current) && conditions.hold(current))) {
+                return outcome;
+            }
+        }
+        return new ReadThenWrite(store, ATTEMPTS).run(write.requester(), write.key(), conditions,
+                found -> found.isPresent() ? put.compare(found.get()) : put::createUnlessRepeated);
     }
 
     /** One put, whose bytes can be read only once. */
@@ -84,24 +93,48 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
             return quotas.write(policy, DecidedWrites.put(rules, write.with(absent), null));
         }
 
-        ReadThenWrite.Step compare(Read.Value value) throws IOException {
-            // Most clients read the response only after they have sent the whole body.
+        WriteOutcome createUnlessRepeated(Conditions absent) throws IOException {
+            Written earlier = store.earlierUnchanged(write);
+            if (earlier == null) {
+                return create(absent);
+            }
+            readRest();
+            return earlier;
+        }
+
+        /** Most clients read the response only after they have sent the whole body. */
+        private void readRest() throws IOException {
             sent.transferTo(OutputStream.nullOutputStream());
+        }
+
+        ReadThenWrite.Step compare(Read.Value value) throws IOException {
+            readRest();
             WriteOutcome earlier = store.earlierOutcome(write);
             if (earlier != null) {
                 return _ -> earlier;
             }
             if (!write.options().conditions().hold(Optional.of(value.version()))) {
-                return _ -> new PreconditionFailed(Optional.of(value.version()));
+                return unlessRepeated(_ -> new PreconditionFailed(Optional.of(value.version())));
             }
             Present present = new Present(Representation.of(value.body()).marks(), value.version(),
                     hasSentBytes(value.body()) ? NewBytes.SAME : NewBytes.OTHER);
             return switch (rules.decide(DecidedWrites.requestedMarks(write), present)) {
-                case WriteRules.Refuse(var problem) -> throw problem;
-                case WriteRules.Unchanged() -> _ -> unchanged(value);
-                case WriteRules.Rewrite rewrite -> unchanged -> rewrite(rewrite, unchanged);
+                case WriteRules.Refuse(var problem) -> unlessRepeated(_ -> {
+                    throw problem;
+                });
+                case WriteRules.Unchanged() -> _ -> {
+                    store.rememberUnchanged(write);
+                    return unchanged(value);
+                };
+                case WriteRules.Rewrite rewrite -> unlessRepeated(unchanged -> rewrite(rewrite, unchanged));
                 case WriteRules.Store _ -> throw new IllegalStateException("a write-once value must not be replaced");
             };
+        }
+
+        /** An earlier attempt may have met its own bytes, before the key was deleted and created again. */
+        private ReadThenWrite.Step unlessRepeated(ReadThenWrite.Step step) {
+            Written earlier = store.earlierUnchanged(write);
+            return earlier == null ? step : _ -> earlier;
         }
 
         private boolean hasSentBytes(Body stored) throws IOException {

@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.ClusterUsage;
 import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.Conditions;
@@ -31,6 +33,7 @@ import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.PendingOperation;
@@ -90,6 +93,47 @@ public final class KeyOperations {
         ClientWrite probe = write.change() instanceof ClientWrite.Apply ? write : write.with(new ClientWrite.Delete());
         WriteOutcome outcome = begin(probe.with(Conditions.NEVER)).await();
         return outcome instanceof PreconditionFailed ? null : outcome;
+    }
+
+    /**
+     * Remembers that a write with an idempotency key has succeeded without changing its key, whose write history
+     * therefore cannot show it. The record is the tombstone of an internal key: it causes no event, fits on a full disk,
+     * and is kept as long as any idempotency record (protocol.md G7).
+     *
+     * @throws Problem if the record may not have been stored
+     */
+    public void rememberUnchanged(ClientWrite write) {
+        if (write.options().idempotencyKey().isEmpty()) {
+            return;
+        }
+        WriteOutcome outcome = writeSmall(new ClientWrite(write.requester(), recordOfUnchanged(write),
+                ClientWrite.Kind.DELETE, WriteOptions.NONE, new ClientWrite.Delete()));
+        if (!(outcome instanceof Written)) { // the client's key is unchanged, whatever has become of the record
+            throw Outcomes.notApplied(outcome instanceof NotApplied(var cause) ? cause : NotApplied.Reason.TIMED_OUT);
+        }
+    }
+
+    /**
+     * The success of a write that {@link #rememberUnchanged} has recorded, or null. Its version is that of the record,
+     * and matches no value.
+     */
+    public @Nullable Written earlierUnchanged(ClientWrite write) {
+        Version version = write.options().idempotencyKey().isEmpty()
+                ? null
+                : findLastWrite(write.requester(), recordOfUnchanged(write)).version();
+        return version == null
+                ? null
+                : new Written(new Applied(version, false, null, OptionalLong.empty(), null, true), 0, 0);
+    }
+
+    /** Like {@link #earlierOutcome}, for a write that may also have succeeded without a change. */
+    public @Nullable WriteOutcome anyEarlierOutcome(ClientWrite write) {
+        WriteOutcome applied = earlierOutcome(write);
+        return applied != null ? applied : earlierUnchanged(write);
+    }
+
+    private Key recordOfUnchanged(ClientWrite write) {
+        return Key.of("\0" + operationIds.of(write).hex());
     }
 
     /** Delays the eviction of a cache entry. */

@@ -1,0 +1,91 @@
+package io.kadmos.service;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Action;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.service.CopyService.Transfer;
+import io.kadmos.service.api.KeyAudit;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.store.ClientWrite;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.Results;
+
+/**
+ * Recognizes the repetition of a request that has succeeded. A single write recognizes its own repetition. A request
+ * that first reads, or that writes several keys, must ask here before it does anything else, because the keys may have
+ * changed since the success. Its last write carries the {@code Idempotency-Key}, and is the one that is looked up.
+ *
+ * <p>
+ * Each result is empty without an idempotency key, and also without the permission, so that the request continues to
+ * its usual refusal. Thread-safe; blocks.
+ */
+@Component
+public final class EarlierAttempts {
+
+    private final KeyOperations store;
+    private final Results results;
+
+    EarlierAttempts(KeyOperations store, GatewaySettings settings) {
+        this.store = store;
+        this.results = new Results(settings.maxValueBytes());
+    }
+
+    /** The success of a request that ends by storing this key: a PUT, a MKCOL, or the COPY of a file. */
+    public Optional<Written> ofPut(Requester requester, Key key, Optional<String> idempotencyKey) {
+        return ofLastWrite(Action.PUT, write(requester, key, ClientWrite.Kind.PUT, idempotencyKey));
+    }
+
+    /** The success of a request that ends by deleting this key, which may be the marker of a folder. */
+    public Optional<Written> ofDelete(Requester requester, Key key, Optional<String> idempotencyKey) {
+        return ofLastWrite(Action.DELETE, write(requester, key, ClientWrite.Kind.DELETE, idempotencyKey));
+    }
+
+    /** The success of a COPY or MOVE of a folder. */
+    public Optional<Written> ofTransfer(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
+        return folders.isAllowed(requester.principal())
+                ? success(store.anyEarlierOutcome(lastWriteOf(requester, folders, idempotencyKey)))
+                : Optional.empty();
+    }
+
+    /** Records the success of a transfer that has to leave the marker of its destination as it is. */
+    void rememberTransfer(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
+        store.rememberUnchanged(lastWriteOf(requester, folders, idempotencyKey));
+    }
+
+    /** The idempotency key of the write that clears the destination's marker. Like an operation ID, it never changes. */
+    static Optional<String> keyOfLastMarker(Transfer folders, Optional<String> idempotencyKey) {
+        return idempotencyKey.map(given -> given + (folders.isMove() ? " MOVE " : " COPY ") + folders.source().id().hex());
+    }
+
+    private static ClientWrite lastWriteOf(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
+        return write(requester, folders.destination(), ClientWrite.Kind.MARKER, keyOfLastMarker(folders, idempotencyKey));
+    }
+
+    private Optional<Written> ofLastWrite(Action action, ClientWrite write) {
+        Requester requester = write.requester();
+        if (!requester.principal().allows(action, write.key())) {
+            return Optional.empty();
+        }
+        Optional<Written> earlier = success(store.earlierOutcome(write));
+        earlier.ifPresent(written -> requester.audit().ended(requester.principal(), action.name(), write.key(),
+                new KeyAudit.Changed(written)));
+        return earlier;
+    }
+
+    private Optional<Written> success(@Nullable WriteOutcome earlier) {
+        return Optional.ofNullable(earlier).map(outcome -> results.written(outcome, true));
+    }
+
+    private static ClientWrite write(Requester requester, Key key, ClientWrite.Kind kind,
+            Optional<String> idempotencyKey) {
+        return new ClientWrite(requester, key, kind, WriteOptions.NONE.withIdempotencyKey(idempotencyKey),
+                new ClientWrite.Delete());
+    }
+}
