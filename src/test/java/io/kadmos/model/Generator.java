@@ -111,7 +111,24 @@ final class Generator {
         if (kinds.stream().anyMatch(Kind::isLock)) {
             steps.addAll(waitsFor(request(Kind.LEASE).key()));
         }
+        steps.addAll(repetition());
         return steps;
+    }
+
+    /** A request with an idempotency key, writes of the keys that it names, and the same request again. */
+    private List<Step> repetition() {
+        Kind kind = pick(List.of(Kind.MOVE, Kind.MOVE, Kind.COPY, Kind.DELETE, Kind.MKCOL, Kind.UNLOCK, Kind.PUT));
+        String file = name(false, true);
+        boolean isDav = kind != Kind.UNLOCK && kind != Kind.PUT;
+        String key = isDav && (kind == Kind.MOVE || chance(0.8)) ? file.substring(0, file.indexOf('/') + 1) : file;
+        Text body = new Text("one", 0);
+        Request request = new Request(kind, isDav, key, kind.isTransfer() ? apart(key, key.endsWith("/"), false) : null,
+                isDav ? null : body, new Options(Tokens.ADMIN, null, Condition.NONE, "i" + counter++),
+                kind.isTransfer() && chance(0.2), List.of());
+        Step write = new Step.Send(Request.of(kind == Kind.UNLOCK ? Kind.LOCK : Kind.PUT, file, body));
+        Step delete = new Step.Send(Request.of(Kind.DELETE, file, null));
+        return List.of(chance(0.7) ? write : delete, send(request), chance(0.7) ? delete : step(),
+                chance(0.7) ? write : step(), send(request), step(), new Step.Send(request));
     }
 
     /** Waits for one lock, beside its release, another waiter or any other step. */

@@ -109,6 +109,7 @@ final class Model {
         exchange.unfinished = moves.all();
         exchange.began = node.now();
         exchange.lease = leases.toSend(request);
+        retries.began(exchange);
         open.add(exchange);
         return exchange;
     }
@@ -170,6 +171,7 @@ final class Model {
         open.clear();
         for (Exchange each : exchanges) {
             new ResponseRules(each, retries).check();
+            retries.ended(each);
             leases.ended(each);
             limits.check(each);
             moves.ended(each, keys);

@@ -40,6 +40,7 @@ final class ModelMutantsIT {
             service.api.WriteOptions#keepsExpiry     | 5     | a value expires only as its writer or the present policy
             service.api.Content#contentEncoding      | 0     | a value has the content type and encoding of its writer
             service.KeyValueService#readListed       | 0     | each listed value has an audit line
+            http.common.RequestHeaders#wellFormedIdempotencyKey | 0 | a re
             dht.register.transaction.Transaction$Comparison#holds | 36 | a guard holds exactly while its lease lasts
             """)
     void findsAMutant(String method, String seed, String rule, @TempDir Path classes) throws Exception {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import jakarta.servlet.http.HttpServletRequest;
 
 import io.kadmos.access.Action;
 import io.kadmos.dht.id.Key;
@@ -127,6 +128,11 @@ public final class Mutations {
     /** A value that came with its listing is not audited. */
     public static void readListed(KeyValueService service, Requester requester, Key key, Read.Value value) {
         requester.principal().require(Action.READ, key);
+    }
+
+    /** Folders and the UNLOCK of a holder ignore the header. */
+    public static Optional<String> wellFormedIdempotencyKey(HttpServletRequest request) {
+        return Optional.empty();
     }
 
     /** Prints the first seed from the first argument on that breaks a rule, and tries as many as the second says. */

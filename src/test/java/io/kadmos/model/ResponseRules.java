@@ -22,6 +22,9 @@ record ResponseRules(Exchange exchange, Retries retries) {
             return;
         }
         require(exchange.status() != 500, "no request fails unexpectedly", exchange);
+        if (retries.checkRepetition(exchange)) {
+            return;
+        }
         switch (request.kind()) {
             case GET, HEAD, LIST, VALUES, PROPFIND, EXPORT -> new ReadRules(exchange).check();
             case OPTIONS, PROPPATCH -> require(exchange.status() != 0, "only a download breaks off", exchange);
@@ -74,6 +77,8 @@ record ResponseRules(Exchange exchange, Retries retries) {
             // Exception: a request for a folder is not atomic.
             require(exchange.hasMetFault || changes.stream().anyMatch(Change::isOfFile),
                     "a request that changed no file gets an error", exchange);
+        } else if (status / 100 == 2 && isMarked() && retries.mayHaveSucceeded(exchange)) {
+            require(changes.isEmpty(), "exactly the recognized retries are marked", exchange);
         } else if (status / 100 == 2) {
             require(isComplete(operation, changes), "a 2xx means that the effect is complete", exchange);
             checkReplay(operation, changes);
@@ -85,10 +90,14 @@ record ResponseRules(Exchange exchange, Retries retries) {
         }
     }
 
-    /** Exception: a request for a folder ignores the header, and a repeated release is recognized without one. */
+    private boolean isMarked() {
+        return exchange.response.join().headers().firstValue("Idempotent-Replayed").isPresent();
+    }
+
+    /** Exception: a repeated release is recognized without the header. */
     private void checkReplay(Request operation, List<Change> changes) {
         if (operation.equals(exchange.request) && !operation.isDav()) {
-            boolean isMarked = exchange.response.join().headers().firstValue("Idempotent-Replayed").isPresent();
+            boolean isMarked = isMarked();
             boolean isRetry = retries.wasApplied(operation) || operation.kind() == Kind.RELEASE;
             require(changes.isEmpty() ? isMarked == isRetry || hasExpired(operation) : !isMarked,
                     "exactly the recognized retries are marked", exchange);

@@ -2,18 +2,23 @@ package io.kadmos.model;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.kadmos.model.Exchange.Change;
 
-/** The writes with an {@code Idempotency-Key} that have been applied. */
+/** The writes with an {@code Idempotency-Key} that have been applied, and the requests with one that have succeeded. */
 final class Retries {
 
     private static final Duration RECOGNIZED = Duration.ofMinutes(10);
 
     private final Map<String, Instant> applied = new HashMap<>();
     private final Map<String, String> pinnedKeys = new HashMap<>();
+    private final Map<Request, Exchange> succeeded = new HashMap<>();
+    private final Map<Request, List<Exchange>> attempts = new HashMap<>();
 
     /** Returns the key that the first attempt chose, because a request for another key is no retry. */
     String pinKey(Request request, String chosen) {
@@ -27,7 +32,7 @@ final class Retries {
         if (id != null && request.kind() == Request.Kind.TRANSACTION && exchange.changes.isEmpty()) {
             require(id, exchange, change);
         }
-        // Exception: requests for folders ignore the header.
+        // Exception: a request for a folder that did not finish continues, and writes its marker again.
         if (id != null && isOfTarget(request, change) && !(request.isDav() && change.key().endsWith("/"))) {
             require(id, exchange, change);
         }
@@ -47,6 +52,47 @@ final class Retries {
         Instant earlier = applied.put(id, change.time());
         Violation.require(earlier == null || earlier.plus(RECOGNIZED).isBefore(change.time()),
                 "a retry is applied at most once", exchange);
+    }
+
+    /** Checks a request against the success of an earlier attempt that did not overlap it, and returns whether it had one. */
+    boolean checkRepetition(Exchange exchange) {
+        Request request = exchange.request;
+        Exchange first = succeeded.get(request);
+        if (first == null || !first.began.plus(RECOGNIZED).isAfter(exchange.began)) {
+            return false;
+        }
+        boolean hasSamePolicies = Stream.concat(first.policies.stream(), exchange.policies.stream()).distinct()
+                .count() == 1;
+        // Exception: that a write-once key already had the bytes counts only while the key is write-once.
+        boolean metSameBytes = first.changes.isEmpty() && request.kind() != Request.Kind.UNLOCK;
+        if (metSameBytes && !hasSamePolicies) {
+            return false;
+        }
+        Violation.require(exchange.changes.isEmpty(), "a request that has succeeded never acts again", exchange);
+        // Exception: a new policy, a lost permission, or the loss of the source of the same bytes may refuse it.
+        Violation.require(exchange.hasSucceeded() || exchange.hasMetFault || !hasSamePolicies || metSameBytes
+                || !request.options().token().equals(Tokens.ADMIN), "a repetition reports the success", exchange);
+        return true;
+    }
+
+    void ended(Exchange exchange) {
+        Request request = exchange.request;
+        if (request.options().idempotencyKey() != null && request.kind() != Request.Kind.TRANSACTION
+                && exchange.hasSucceeded() && !exchange.isInterleaved) {
+            succeeded.putIfAbsent(request, exchange);
+        }
+    }
+
+    void began(Exchange exchange) {
+        if (exchange.request.options().idempotencyKey() != null) {
+            attempts.computeIfAbsent(exchange.request, _ -> new ArrayList<>()).add(exchange);
+        }
+    }
+
+    /** Whether another attempt has succeeded, however long ago, or has lost its success to a fault. */
+    boolean mayHaveSucceeded(Exchange exchange) {
+        return attempts.getOrDefault(exchange.request, List.of()).stream()
+                .anyMatch(other -> other != exchange && (other.hasSucceeded() || other.hasMetFault));
     }
 
     boolean isRecognized(Request operation, Instant now) {
