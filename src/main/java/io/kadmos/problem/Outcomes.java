@@ -23,6 +23,8 @@ public final class Outcomes {
 
     private static final String CORRUPT = "corrupt";
     private static final String KEY = "key";
+    private static final String PAUSED = "this node has been paused, and refuses writes that their clients may have"
+            + " abandoned meanwhile; repeat the request in a few seconds, or through another node";
 
     private Outcomes() {}
 
@@ -50,6 +52,16 @@ public final class Outcomes {
         Kind kind = reason == NotApplied.Reason.STORAGE_FULL ? Kind.STORAGE_FULL : Kind.NOT_APPLIED;
         return withFields(new Problem(kind, describe(reason)).withHeader("Retry-After", "1").with("retryable", true),
                 reason);
+    }
+
+    /** The refusal of a write that was waiting during a long pause of this node, or has arrived just after it. */
+    public static Problem afterPause() {
+        return notApplied(NotApplied.Reason.OVERLOADED).withDetail(PAUSED);
+    }
+
+    /** Whether a problem is {@link #afterPause}, which every later write of the same request would get too. */
+    public static boolean isAfterPause(Problem problem) {
+        return PAUSED.equals(problem.getMessage());
     }
 
     private static Problem withFields(Problem problem, FailureCause cause) {

@@ -219,9 +219,10 @@ public final class Problem extends RuntimeException {
                 Treat a write as for `outcome-unknown`. Report the error together with the log of the node."""),
         /** {@code /problems/not-applied}. */
         NOT_APPLIED(503, "not-applied", "The request was not applied", """
-                The node cannot serve the request now, for example because it has no quorum, is overloaded, or
-                is starting or shutting down. This attempt had no effect and never will, with two exceptions:
-                a batch whose `outcome` is `unknown`, and an import, which keeps the keys that it has written.""", """
+                The node cannot serve the request now, for example because it has no quorum, is overloaded, has
+                just been paused, or is starting or shutting down. This attempt had no effect and never will,
+                with two exceptions: a batch or a request for a folder whose `outcome` is `unknown`, and an
+                import, which keeps the keys that it has written.""", """
                 Wait for the time in `Retry-After`, then retry on any node. Keep the same `Idempotency-Key`,
                 because an earlier attempt may have been applied."""),
         /** {@code /problems/outcome-unknown}. */

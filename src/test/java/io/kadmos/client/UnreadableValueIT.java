@@ -120,7 +120,7 @@ final class UnreadableValueIT extends ClientScenario {
         KeyOperations operations = gateway.bean(KeyOperations.class);
         Read stored = (Read) operations.readUnlimited(Requester.NODE, Key.of(key));
         Manifest manifest = Manifest.of(stored.value().orElseThrow().body()).orElseThrow();
-        assertThat(operations.writeUnlimited(manifest.upload().chunkKey(chunk),
+        assertThat(operations.writeUnlimited(Requester.NODE, manifest.upload().chunkKey(chunk),
                 new Mutation(OpId.once(1), Conditions.NONE, new Mutation.Effect.Delete()))).isInstanceOf(Written.class);
     }
 }

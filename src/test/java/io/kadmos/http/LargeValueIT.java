@@ -197,7 +197,7 @@ final class LargeValueIT {
         KeyOperations operations = gateway.bean(KeyOperations.class);
         Manifest manifest = Manifest.of(((Read) operations.readUnlimited(Requester.NODE, Key.of("broken"))).value()
                 .orElseThrow().body()).orElseThrow();
-        assertThat(operations.writeUnlimited(manifest.upload().chunkKey(2),
+        assertThat(operations.writeUnlimited(Requester.NODE, manifest.upload().chunkKey(2),
                 new Mutation(OpId.once(1), Conditions.NONE, new Mutation.Effect.Delete()))).isInstanceOf(Written.class);
 
         assertThatThrownBy(() -> gateway.get("/kv/broken")).isInstanceOf(UncheckedIOException.class);

@@ -2,6 +2,7 @@ package io.kadmos.dht.call;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param isReaction whether the call was triggered only by a message from that node, in which case the
  *     anti-amplification limit for unvalidated addresses applies (protocol.md W15)
  * @param isBulk whether the call is one of many writes that should wait for a busy replica (protocol.md R28)
+ * @param isAbandoned ends the deadline of a client's write early. A paused machine may stop the monotonic clock, and a
+ *     pause may come before the event loop receives the call, so the timeout alone does not (protocol.md G7)
  */
-public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction, boolean isBulk) {
+public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction, boolean isBulk,
+        BooleanSupplier isAbandoned) {
+
+    private static final BooleanSupplier NEVER = () -> false;
 
     /** The timeout is required. */
     public Call {
@@ -22,7 +28,7 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that this node initiates, with an optional trace. */
     public Call(Duration timeout, @Nullable RequestTrace trace) {
-        this(timeout, trace, false, false);
+        this(timeout, trace, false, false, NEVER);
     }
 
     /** An untraced call that this node initiates. */
@@ -32,11 +38,16 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that was triggered only by a message from the peer. */
     public static Call inReaction(Duration timeout) {
-        return new Call(timeout, null, true, false);
+        return new Call(timeout, null, true, false, NEVER);
     }
 
     /** The same call as part of a batch or an import. */
     public Call inBulk() {
-        return new Call(timeout, trace, isReaction, true);
+        return new Call(timeout, trace, isReaction, true, isAbandoned);
+    }
+
+    /** The same call, which starts no further round once a check finds it abandoned. */
+    public Call until(BooleanSupplier abandonment) {
+        return new Call(timeout, trace, isReaction, isBulk, abandonment);
     }
 }

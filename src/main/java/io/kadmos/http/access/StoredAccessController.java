@@ -22,6 +22,7 @@ import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
+import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.document.PolicyService;
 import io.kadmos.service.document.TokenService;
@@ -108,7 +109,8 @@ record StoredAccessController(TokenService tokens, PolicyService policies, Token
     /** Unlike a transfer, a change also stops if its token expires while the body arrives. */
     private Requester requester(HttpServletRequest request) {
         Principal client = authorization.principal(request);
-        return new Requester(client).whilePermitted(_ -> TokenAuthorization.requireAdmin(client, false));
+        return new Requester(client).whilePermitted(_ -> TokenAuthorization.requireAdmin(client, false))
+                .until(ServedConnection.abandonment(request));
     }
 
     private Reserved<Bytes> read(HttpServletRequest request) throws IOException {

@@ -143,7 +143,8 @@ final class BackupController {
 
     private Requester client(HttpServletRequest request, boolean isExport) {
         return new Requester(authorization.principal(request))
-                .whilePermitted(principal -> TokenAuthorization.requireAdmin(principal, isExport));
+                .whilePermitted(principal -> TokenAuthorization.requireAdmin(principal, isExport))
+                .until(ServedConnection.abandonment(request));
     }
 
     private static Conditions conditions(Query query) {

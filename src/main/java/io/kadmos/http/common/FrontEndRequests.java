@@ -44,7 +44,7 @@ public record FrontEndRequests(Function<HttpServletRequest, Principal> principal
             Endpoint.of(request).ifPresent(endpoint -> endpoint.check(request)); // else the handler returns 405
             handler.handle(new Exchange(request, response,
                     new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run(), audit)
-                            .recording(activity)));
+                            .recording(activity).until(ServedConnection.abandonment(request))));
             status = response.getStatus();
         } catch (Problem problem) {
             problems.write(EntityTags.explainWeakTag(problem, request), request, response);

@@ -1,5 +1,7 @@
 package io.kadmos.http.connection;
 
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
@@ -10,6 +12,9 @@ public final class ServedConnection {
 
     /** The request attribute that holds the {@link Control}. Tomcat exposes internal attributes under this prefix. */
     public static final String ATTRIBUTE = "org.apache.tomcat." + ServedConnection.class.getName();
+
+    /** The request attribute that holds the result of {@link #abandonment}. */
+    public static final String ABANDONED = ServedConnection.class.getName() + ".abandoned";
 
     private ServedConnection() {}
 
@@ -73,6 +78,14 @@ public final class ServedConnection {
     /** Whether the client has closed its connection. The body of the request must have been read. */
     public static boolean hasLeft(HttpServletRequest request) {
         return control(request).hasLeft();
+    }
+
+    /**
+     * Returns a check whether the client may have abandoned the request during a long pause of this node, even if its
+     * connection is still open. Any thread may run the check at any time.
+     */
+    public static BooleanSupplier abandonment(HttpServletRequest request) {
+        return (BooleanSupplier) Objects.requireNonNull(request.getAttribute(ABANDONED));
     }
 
     /** Sets the response's content type verbatim. The Servlet API would change its spaces and parameter order. */

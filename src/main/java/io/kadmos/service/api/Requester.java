@@ -1,6 +1,7 @@
 package io.kadmos.service.api;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import io.kadmos.access.Principal;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.call.RequestTrace;
 import io.kadmos.dht.id.Key;
+import io.kadmos.problem.Outcomes;
 
 /**
  * On whose behalf an operation runs.
@@ -17,9 +19,10 @@ import io.kadmos.dht.id.Key;
  * @param permission throws if the client has lost the right to the operation. It runs before each commit and chunk
  * @param isBulk whether its writes are part of a batch or an import, and wait for a busy replica
  * @param activity null for work that the request log does not cover
+ * @param isAbandoned whether the client may have given up during a long pause of this node, so that no write may start
  */
 public record Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit,
-        Runnable permission, boolean isBulk, @Nullable RequestActivity activity) {
+        Runnable permission, boolean isBulk, @Nullable RequestActivity activity, BooleanSupplier isAbandoned) {
 
     /** The node itself, in work that was authorized as a whole. */
     public static final Requester NODE = new Requester(Principal.UNRESTRICTED);
@@ -29,12 +32,25 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
     }
 
     public Requester(Principal principal, @Nullable RequestTrace trace, Runnable progress, KeyAudit audit) {
-        this(principal, trace, progress, audit, () -> {}, false, null);
+        this(principal, trace, progress, audit, () -> {}, false, null, () -> false);
     }
 
     /** The same client, whose work is recorded for the request log. */
     public Requester recording(RequestActivity into) {
-        return new Requester(principal, trace, progress, audit, permission, isBulk, into);
+        return new Requester(principal, trace, progress, audit, permission, isBulk, into, isAbandoned);
+    }
+
+    /** The same client, whose writes stop once a check finds its request abandoned. */
+    public Requester until(BooleanSupplier abandonment) {
+        return new Requester(principal, trace, progress, audit, permission, isBulk, activity, abandonment);
+    }
+
+    /** Runs before each write. @throws Problem if the client has lost its permission, or may have given up */
+    public void requireMayWrite() {
+        permission().run();
+        if (isAbandoned.getAsBoolean()) {
+            throw Outcomes.afterPause();
+        }
     }
 
     /** Adds to the activity of the request, if that is recorded. */
@@ -56,12 +72,12 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
 
     /** The same client, for work on other threads, which must not touch its connection. */
     public Requester detached(@Nullable RequestTrace ofWork) {
-        return new Requester(principal, ofWork, () -> {}, audit, permission, isBulk, activity);
+        return new Requester(principal, ofWork, () -> {}, audit, permission, isBulk, activity, isAbandoned);
     }
 
     /** The same client in a batch or an import. */
     public Requester inBulk() {
-        return new Requester(principal, trace, progress, audit, permission, true, activity);
+        return new Requester(principal, trace, progress, audit, permission, true, activity, isAbandoned);
     }
 
     /** The same client in an operation that a revocation stops, but the expiry of its token does not. */
@@ -72,6 +88,6 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
     /** Like {@link #whileAllowed}, with a check that throws if a permission is missing. */
     public Requester whilePermitted(Consumer<Principal> check) {
         return new Requester(principal, trace, progress, audit, () -> check.accept(principal.ignoringExpiry()), isBulk,
-                activity);
+                activity, isAbandoned);
     }
 }

@@ -175,10 +175,8 @@ public final class Backups {
     public Import.Tally importFrom(Requester client, Intake intake, Import.Rules rules, Consumer<Import.Tally> ended)
             throws IOException {
         enter(importing, client, "import");
-        Import running = new Import(rules, (key, mutation) -> {
-            client.permission().run();
-            return operations.writeUnlimited(key, mutation);
-        }, (key, length, value, commit) -> largeValues.write(client, key, length, value, commit), retries, values,
+        Import running = new Import(rules, (key, mutation) -> operations.writeUnlimited(client, key, mutation),
+                (key, length, value, commit) -> largeValues.write(client, key, length, value, commit), retries, values,
                 cluster::time);
         try {
             Id own = clusterId(cluster.status());

@@ -105,7 +105,7 @@ public final class AccessEditor {
             while (true) {
                 AccessDocument base = calls.await(access.readAll(), NodeAccess.MAX_DURATION, NodeCalls::overloaded)
                         .orElseThrow(AccessEditor::unreachable);
-                author.permission().run();
+                author.requireMayWrite();
                 RecentRequests recent = RecentRequests.of(base, clock.instant());
                 boolean isRepeated = requestId.filter(recent::contains).isPresent();
                 AccessOutcome outcome = isRepeated
@@ -130,7 +130,7 @@ public final class AccessEditor {
 
     void revoke(Requester author, Set<String> hashes, String name) {
         try (var _ = admit()) {
-            author.permission().run();
+            author.requireMayWrite();
             report(author, "revoke token " + (name.isEmpty() ? hashes : name), await(access.revoke(hashes, name)));
         }
     }

@@ -148,7 +148,7 @@ public final class KeyOperations {
     /** Starts a write of one record. @throws Problem if its client has lost the permission */
     public PendingOperation<WriteOutcome> begin(ClientWrite write) {
         Conditions conditions = write.options().resolveConditions();
-        write.requester().permission().run();
+        write.requester().requireMayWrite();
         Duration timeToLive = write.options().timeToLive();
         Mutation mutation = new Mutation(operationIds.of(write), conditions, switch (write.change()) {
             case ClientWrite.Put(var body) -> new Effect.Put(body, timeToLive);
@@ -157,7 +157,8 @@ public final class KeyOperations {
             case ClientWrite.Upload _ -> throw new IllegalArgumentException("an upload needs a thread");
         });
         Timed timed = new Timed(write.requester());
-        CompletableFuture<WriteOutcome> result = timed.admitted(call -> node.write(write.key(), mutation, call));
+        CompletableFuture<WriteOutcome> result = timed
+                .admitted(call -> node.write(write.key(), mutation, call.until(write.requester().isAbandoned())));
         return new PendingOperation<>(result, () -> timed.awaitWrite(result, mutation), () -> {});
     }
 
@@ -294,9 +295,11 @@ public final class KeyOperations {
     }
 
     /** Applies a mutation of an import, which has limits of its own instead of admission control. */
-    public WriteOutcome writeUnlimited(Key key, Mutation mutation) {
+    public WriteOutcome writeUnlimited(Requester client, Key key, Mutation mutation) {
+        client.requireMayWrite();
         Timed timed = new Timed(Requester.NODE.inBulk());
-        return timed.awaitWrite(timed.start(call -> node.write(key, mutation, call)), mutation);
+        return timed.awaitWrite(timed.start(call -> node.write(key, mutation, call.until(client.isAbandoned()))),
+                mutation);
     }
 
     /** One operation, which is reported with the duration of its last attempt. */

@@ -79,9 +79,10 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
                 }
             }
             Commit last = commit.get();
-            requester.permission().run();
+            requester.requireMayWrite();
             long startNanos = System.nanoTime();
-            WriteOutcome outcome = calls.await(upload.commit(last, call), STEP_TIMEOUT.plus(NodeCalls.DELIVERY_TIME),
+            WriteOutcome outcome = calls.await(upload.commit(last, call.until(requester.isAbandoned())),
+                    STEP_TIMEOUT.plus(NodeCalls.DELIVERY_TIME),
                     () -> Outcomes.unknown(last.op(), OutcomeUnknown.Cause.TIMEOUT, false));
             calls.ended(requester, "put", Outcomes.word(outcome), System.nanoTime() - startNanos);
             return outcome;

@@ -35,6 +35,7 @@ public record RetryPolicy(Duration timeout) {
     /** A write with an unknown outcome may be repeated: its operation id stays the same. */
     private static boolean isTransient(Problem problem) {
         return (problem.kind() == Kind.NOT_APPLIED && !LargeValues.isMissingChunk(problem)
-                && !Outcomes.isCorruption(problem)) || problem.kind() == Kind.OUTCOME_UNKNOWN;
+                && !Outcomes.isCorruption(problem) && !Outcomes.isAfterPause(problem))
+                || problem.kind() == Kind.OUTCOME_UNKNOWN;
     }
 }

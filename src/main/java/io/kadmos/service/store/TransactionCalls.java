@@ -63,7 +63,10 @@ public record TransactionCalls(Node node, NodeCalls calls) {
     public TransactionOutcome run(Requester requester, Transaction transaction, Reviewer reviewer) throws IOException {
         long startNanos = System.nanoTime();
         BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
-        Call call = calls.of(requester);
+        if (transaction.mayWrite()) {
+            requester.requireMayWrite();
+        }
+        Call call = transaction.mayWrite() ? calls.of(requester).until(requester.isAbandoned()) : calls.of(requester);
         CompletableFuture<TransactionOutcome> result = calls.admitted(
                 () -> node.transact(transaction, (draft, done) -> messages.add(new ReviewRequest(draft, done)), call));
         var _ = result.whenComplete((_, _) -> messages.add(new Ended()));
