@@ -15,7 +15,7 @@ import io.kadmos.simulation.script.Ending;
 
 /**
  * A long search for seeds that catch each mutant; no build runs it automatically. {@code ./mvnw test -Dtest=MutantHunt
- * -Dsimulation.mutants=100000} starts at a seed derived from the clock. {@code -Dsimulation.mutant=SEAL_IGNORED}
+ * -Dsimulation.mutants=100000} starts at a seed derived from the clock. {@code -Dsimulation.mutant=PROMISE_IGNORED}
  * searches for one mutant only, and {@code -Dsimulation.shape=ORDINARY} uses a different shape than the mutant's own.
  */
 @Timeout(value = 7, unit = TimeUnit.DAYS)
