@@ -44,7 +44,8 @@ public final class WiredGateway {
         Id self = node.self().node();
         FakeNetwork aside = new FakeNetwork(1);
         Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), aside,
-                aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), ChannelCallbacks.reportingTo(_ -> {}));
+                aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(),
+                ChannelCallbacks.reportingTo(_ -> {}));
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {}, AdmittedPeers::new);
         SlotLocator locator = new SlotLocator(node, IdleMembership.membership(),
                 new ConfigurationGossip(node, List::of, rpc));

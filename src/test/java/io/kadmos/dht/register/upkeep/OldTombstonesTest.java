@@ -50,7 +50,8 @@ class OldTombstonesTest {
 
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
-    private final Rows rows = PlainRows.of(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
+    private final Rows rows = PlainRows.of(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20,
+            event -> {});
     private final SlotTable table = new SlotTable(SELF, new SlotStates(disk), rows, new DiskTrust(SELF, 0));
     private final OldTombstones tombstones = new OldTombstones(table, rows, loop);
 
