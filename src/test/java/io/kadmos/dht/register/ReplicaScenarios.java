@@ -82,6 +82,22 @@ public final class ReplicaScenarios {
                 .map(_ -> write.join() instanceof NotApplied);
     }
 
+    /**
+     * A condition fails because of a record that only one member has accepted. Returns whether the other members still
+     * return the version that the condition required (protocol.md R10).
+     */
+    public static Optional<Boolean> refusedByAStraggler(long seed) {
+        ScriptedReplicas script = new ScriptedReplicas(seed);
+        return script.store(script.a, "old").flatMap(isOld -> {
+            script.delay((to, request) -> request instanceof Request.Accept && to != script.b);
+            CompletableFuture<WriteOutcome> straggler = script.put(script.b, "straggler", Conditions.NONE);
+            script.isolate(script.c);
+            boolean isRefused = script.put(script.a, "refused", isOld).getNow(null) instanceof PreconditionFailed;
+            return script.readWithout(script.b, script.c).filter(_ -> isRefused && !straggler.isDone())
+                    .map(read -> isOld.hold(read.value().map(Read.Value::version)));
+        });
+    }
+
     /** Like {@link #competingWrites}, when the row is evicted from the cache (protocol.md R4). */
     public static Optional<Boolean> promiseOfAnEvictedRow(long seed) {
         ScriptedReplicas script = new ScriptedReplicas(seed);

@@ -79,7 +79,7 @@ enum Mutant {
     REQUEST_AGE_IGNORED(Shape.RESUMED_AFTER_COLLECTION, "register.coordinator.write.RequestAgeIgnoredMutant",
             "register.coordinator.write.RequestAge#isWithinLimit"),
     /** A gateway reports a failed condition without an identity round. */
-    FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.write.FailedFromPrepareAloneMutant",
+    FAILED_FROM_PREPARE_ALONE(Shape.REFUSED_BY_A_STRAGGLER, "register.coordinator.write.FailedFromPrepareAloneMutant",
             "register.coordinator.write.Write#decide"),
     /** A gateway that finds the key absent ignores its own outstanding ACCEPT. */
     OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.write.OwnAcceptOverlookedMutant",

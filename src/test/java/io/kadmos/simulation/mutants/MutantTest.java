@@ -44,7 +44,6 @@ class MutantTest {
             case DECREES_IGNORED -> 122;
             case READ_WITHOUT_IDENTITY_ROUND -> 34;
             case TRANSFER_FROM_ONE -> 159;
-            case FAILED_FROM_PREPARE_ALONE -> 197;
             default -> 1;
         };
     }
@@ -57,7 +56,8 @@ class MutantTest {
     /** These scenarios leave nothing to timing, so every seed must tell the mutant from the protocol. */
     @ParameterizedTest
     @EnumSource(names = {"OLDER_EPOCH_READ", "ABSENT_AT_ZERO", "SEAL_IGNORED", "CORRUPT_WITHOUT_PROMISE",
-            "FIRST_PROMISE_TAKEN", "DEPARTED_FORGOTTEN", "SENT_FORGOTTEN", "ANY_TRANSITION", "BATCH_COUNTS_ONCE"})
+            "FIRST_PROMISE_TAKEN", "DEPARTED_FORGOTTEN", "SENT_FORGOTTEN", "ANY_TRANSITION", "BATCH_COUNTS_ONCE",
+            "FAILED_FROM_PREPARE_ALONE"})
     @Tag("long")
     void isCaughtWhicheverReplicaHasWhichRole(Mutant mutant) throws Throwable {
         for (long seed = 1; seed <= 3; seed++) {

@@ -279,6 +279,8 @@ public enum Shape {
     PROMISE_OF_AN_EVICTED_ROW(rare("two writes replace one version", ReplicaScenarios::promiseOfAnEvictedRow)),
     /** The member that promises first has missed a write. */
     FIRST_PROMISE_IS_STALE(rare("a condition on a replaced version holds", ReplicaScenarios::firstPromiseIsStale)),
+    /** A condition fails because of a record that only one member has accepted. */
+    REFUSED_BY_A_STRAGGLER(rare("a failed condition holds again", ReplicaScenarios::refusedByAStraggler)),
     /** A read adopts a write whose deadline has passed. */
     ADOPTED_AFTER_ITS_DEADLINE(
             rare("an applied write is reported as not applied", ReplicaScenarios::adoptedAfterItsDeadline)),
