@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -85,6 +86,26 @@ record CpuTime(long total, Map<Path, Share> threads) {
 
     long nanos(Purpose purpose) {
         return threads.values().stream().filter(share -> share.purpose == purpose).mapToLong(Share::nanos).sum();
+    }
+
+    long nanosWithoutJit() {
+        return total - nanos(Purpose.C1) - nanos(Purpose.C2);
+    }
+
+    /**
+     * The share of the busiest node in the time without the JIT. For nodes in one process it is an estimate: the share
+     * of the busiest event loop among the event loops, of which each node has one.
+     */
+    double shareOfBusiest() {
+        boolean isOneProcess = threads.keySet().stream().map(Path::getParent).distinct().count() == 1;
+        LongSummaryStatistics nodes = threads.entrySet().stream()
+                .filter(each -> isOneProcess
+                        ? each.getValue().purpose == Purpose.LOOP
+                        : each.getValue().purpose != Purpose.C1 && each.getValue().purpose != Purpose.C2)
+                .collect(Collectors.groupingBy(each -> isOneProcess ? each.getKey() : each.getKey().getParent(),
+                        Collectors.summingLong(each -> each.getValue().nanos)))
+                .values().stream().mapToLong(Long::longValue).summaryStatistics();
+        return (double) nodes.getMax() / nodes.getSum();
     }
 
     /** The total and its parts, in units of this many nanoseconds. */

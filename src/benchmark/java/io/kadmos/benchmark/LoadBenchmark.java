@@ -109,7 +109,7 @@ public final class LoadBenchmark {
                 + " | CPU µs/request | of it "
                 + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
                         .collect(Collectors.joining(" / "))
-                + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
+                + " | without the JIT | of it the busiest node |\n|---|---|---:|---:|---:|---:|---:|---:|---|---:|---:|");
     }
 
     /** A cluster of one store, with its measurements. */
@@ -238,10 +238,12 @@ public final class LoadBenchmark {
                 .skip(rounds.size() / 2).findFirst().orElseThrow();
         String parts = Arrays.stream(Purpose.values()).map(each -> "%.0f".formatted(median.microsOfCpu(each)))
                 .collect(Collectors.joining(" / "));
-        return "| %s | %.0f | %s | %d / %d / %d | %.0f | %s |".formatted(work,
+        double withoutJit = median.cpu().nanosWithoutJit() / MICROS / median.requests();
+        return "| %s | %.0f | %s | %d / %d / %d | %.0f | %s | %.0f | %.0f |".formatted(work,
                 median.requests() / (median.outcome().elapsed().toMillis() / MICROS),
                 percentiles(median.outcome().latencies()), sum(rounds, each -> each.refusals().getTotalCount()),
-                sum(rounds, Outcome::cutOff), sum(rounds, Outcome::wrong), median.microsOfCpu(), parts);
+                sum(rounds, Outcome::cutOff), sum(rounds, Outcome::wrong), median.microsOfCpu(), parts, withoutJit,
+                withoutJit * median.cpu().shareOfBusiest());
     }
 
     private static long sum(List<Measured> rounds, ToLongFunction<Outcome> count) {

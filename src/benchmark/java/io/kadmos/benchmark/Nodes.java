@@ -13,9 +13,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A local cluster with one process per node. Closing it deletes the nodes' data and keeps their logs. */
+/**
+ * A local cluster with one process per node, or one for all. Closing it deletes the nodes' data and keeps their logs.
+ */
 final class Nodes implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -63,8 +66,10 @@ final class Nodes implements AutoCloseable {
         Nodes started = new Nodes(store, launcher, new Store.Places(directory, ports.subList(0, count),
                 ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)), logs);
         try {
-            for (int i = 0; i < count; i++) {
-                started.launch(store.atBootstrap(launcher.command(started.places, i, java)));
+            List<List<String>> commands = IntStream.range(0, count)
+                    .mapToObj(i -> store.atBootstrap(launcher.command(started.places, i, java))).toList();
+            for (List<String> command : store == Store.KADMOS_ONE_JVM ? List.of(OneJvm.command(commands)) : commands) {
+                started.launch(command);
             }
             started.awaitReady();
             if (store == Store.KADMOS_UPGRADED) {
@@ -195,8 +200,8 @@ final class Nodes implements AutoCloseable {
     }
 
     void awaitReady() throws IOException, InterruptedException {
-        for (int node = 0; node < processes.size(); node++) {
-            awaitReady(processes.get(node), store.health(places, node));
+        for (int node = 0; node < places.clients().size(); node++) {
+            awaitReady(processes.get(store == Store.KADMOS_ONE_JVM ? 0 : node), store.health(places, node));
         }
     }
 

@@ -60,7 +60,8 @@ final class Session implements AutoCloseable {
     /** Sends the next request, which was due at {@code dueNanos}, and verifies the response. */
     Done next(SplittableRandom random, long dueNanos) throws IOException {
         return switch (work) {
-            case GET, LOCAL, PUT, PUT_KEYED, PUT_NEW, MIX -> new Done(isRight(random), dueNanos);
+            case GET, LOCAL, PUT, PUT_KEYED, PUT_NEW, MIX, YCSB_A, YCSB_B, YCSB_C, ONE_GET ->
+                new Done(isRight(random), dueNanos);
             case BATCH, BATCH_GET -> new Done(isBatchRight(random), dueNanos);
             case ADD, ADD_KEYED -> new Done(isSumRight(), dueNanos);
             case HOT -> new Done(isSwapped(), dueNanos);
@@ -85,11 +86,11 @@ final class Session implements AutoCloseable {
     }
 
     private boolean isRight(SplittableRandom random) throws IOException {
-        int key = random.nextInt(options.keys());
+        int key = work.drawKey(random, options.keys());
         if (work.drawsWrite(random)) {
             Store.Request put = store.put(work == Work.PUT_NEW ? "new-" + random.nextLong() : writtenName(key),
                     value(key, options));
-            Client.Answer reply = (work == Work.PUT_KEYED || work == Work.PUT_NEW) && store.isKadmos()
+            Client.Answer reply = work.isKeyed() && store.isKadmos()
                     ? kadmos().ask(put.method(), put.path(), Client.idempotencyKey(), put.body())
                     : connection.ask(put);
             return reply.status() < FIRST_FAILURE;

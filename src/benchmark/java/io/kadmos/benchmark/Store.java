@@ -45,6 +45,14 @@ enum Store {
         }
     },
 
+    /** The jar of this build alone, with all nodes in {@link OneJvm one process}. */
+    KADMOS_ONE_JVM("Kadmos in one JVM") {
+        @Override
+        List<String> command(Places places, int node, List<String> java) {
+            return KADMOS_UNCACHED.command(places, node, java);
+        }
+    },
+
     /** The jar of an earlier version alone, which the property {@code released.jar} names. */
     KADMOS_RELEASED("an earlier Kadmos") {
         @Override

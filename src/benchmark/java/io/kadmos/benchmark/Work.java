@@ -16,6 +16,14 @@ enum Work {
     PUT_NEW(100, ""),
     /** 90% reads and 10% writes. */
     MIX(10, ""),
+    /** YCSB's workload A: half reads and half keyed writes. Key number n gets about 1/n of the first key's requests. */
+    YCSB_A(50, ""),
+    /** The same with 5% writes. */
+    YCSB_B(5, ""),
+    /** The same without writes. */
+    YCSB_C(0, ""),
+    /** All clients read one key. */
+    ONE_GET(0, ""),
     /** A hundred writes in one request. */
     BATCH(100, ""),
     /** A hundred reads in one request. */
@@ -60,7 +68,7 @@ enum Work {
     /** Whether the benchmark can run this workload on a store. */
     boolean runsOn(Store store) {
         return switch (this) {
-            case GET, PUT, PUT_KEYED, PUT_NEW, MIX -> true;
+            case GET, PUT, PUT_KEYED, PUT_NEW, MIX, YCSB_A, YCSB_B, YCSB_C, ONE_GET -> true;
             case TXN, TXN_KEYED, TXN_HOT, TXN_GET -> store != Store.ETCD_GRPC;
             default -> store.isKadmos();
         };
@@ -69,6 +77,20 @@ enum Work {
     /** Decides randomly whether the next request is a write. */
     boolean drawsWrite(RandomGenerator random) {
         return random.nextInt(PERCENT) < writes;
+    }
+
+    /** Draws the number of the next request's key. */
+    int drawKey(RandomGenerator random, int keys) {
+        return switch (this) {
+            case YCSB_A, YCSB_B, YCSB_C -> (int) (Math.pow(2.0 * keys + 1, random.nextDouble()) - 1) / 2;
+            case ONE_GET -> 0;
+            default -> random.nextInt(keys);
+        };
+    }
+
+    /** Whether a PUT has an {@code Idempotency-Key}. */
+    boolean isKeyed() {
+        return this == PUT_KEYED || this == PUT_NEW || this == YCSB_A || this == YCSB_B;
     }
 
     /** The query string of a read. */
