@@ -6,6 +6,7 @@ import io.kadmos.dht.channel.RoundTripEstimator;
 final class PeerTiming {
 
     private final RoundTripEstimator roundTrip;
+    private final LowestRoundTrip lowest = new LowestRoundTrip();
     private int inFlight;
     private boolean isOverdue;
     private long overdueSinceNanos;
@@ -19,6 +20,10 @@ final class PeerTiming {
 
     RoundTripEstimator roundTrip() {
         return roundTrip;
+    }
+
+    LowestRoundTrip lowest() {
+        return lowest;
     }
 
     int inFlight() {

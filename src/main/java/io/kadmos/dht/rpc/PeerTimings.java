@@ -44,6 +44,11 @@ final class PeerTimings {
         return peer == null ? all : peer.roundTrip();
     }
 
+    long lowestRoundTripNanos(Id id) {
+        PeerTiming peer = known.get(id);
+        return peer == null ? 0 : peer.lowest().nanos();
+    }
+
     /** Records the round trip of a request that was sent once. */
     void responded(PeerTiming peer, long roundTripNanos) {
         peer.roundTrip().sample(roundTripNanos);

@@ -110,6 +110,11 @@ public final class Rpc implements Caller, HandlerRegistry {
         return client.expectedRoundTrip(peer);
     }
 
+    /** The lowest round trip to a peer in the last minutes; zero to this node itself, and before the first response. */
+    public Duration lowestRoundTrip(Id peer) {
+        return client.lowestRoundTrip(peer);
+    }
+
     /**
      * The time after which a peer's response is overdue: few responses take longer. For this node itself, which has no
      * round-trip samples, this is the minimum delay.

@@ -137,6 +137,10 @@ final class RpcClient {
         return peer.equals(channel.self()) ? Duration.ZERO : Duration.ofNanos(peers.roundTrip(peer).smoothedNanos());
     }
 
+    Duration lowestRoundTrip(Id peer) {
+        return Duration.ofNanos(peers.lowestRoundTripNanos(peer));
+    }
+
     /** The time after which a peer's response is overdue; see {@link Rpc#hedgeDelay}. */
     Duration hedgeDelay(Id peer) {
         return peer.equals(channel.self()) ? PeerTimings.MIN_HEDGE : peers.hedgeDelay(peer);
@@ -192,7 +196,9 @@ final class RpcClient {
             }
             call.peer().responded(call.sinceNanos());
             if (small && call.wasSentOnce()) {
-                peers.responded(call.peer(), nowNanos() - call.sinceNanos());
+                long nowNanos = nowNanos();
+                peers.responded(call.peer(), nowNanos - call.sinceNanos());
+                call.peer().lowest().sample(nowNanos - call.sinceNanos(), nowNanos);
             }
             responded(call, response);
         }

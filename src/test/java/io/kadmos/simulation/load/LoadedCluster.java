@@ -34,6 +34,7 @@ final class LoadedCluster {
     static final int DEADLINE_SECONDS = 2;
 
     private static final int COPIES = 3;
+    private static final int RAMP_STEPS = 10;
     private static final int SETTLING_STEP_SECONDS = 5;
     private static final int MAX_SETTLING_SECONDS = 900;
 
@@ -148,6 +149,14 @@ final class LoadedCluster {
         Tally before = load.total();
         pass(4);
         return load.total().minus(before).isHealthy();
+    }
+
+    /** Raises the load slowly, because the first seconds also let the nodes measure their round trips. */
+    void rampTo(double rate) {
+        for (int step = 1; step <= RAMP_STEPS; step++) {
+            load.rate(rate * step / RAMP_STEPS);
+            pass(2);
+        }
     }
 
     /** Reports a violation unless the condition holds. */

@@ -73,8 +73,18 @@ final class OpenLoad {
     private long succeeded;
     private List<Gateway> ready = List.of();
     private double rate;
+    private Popularity popularity = Popularity.UNIFORM;
     private int maxInFlight = LoadedCluster.MAX_IN_FLIGHT;
     private Scheduler.@Nullable Event nextRequest;
+
+    /** How the requests choose their keys. */
+    enum Popularity {
+        UNIFORM,
+        /** A quarter of the reads go to one key, like a feature flag. */
+        ONE_KEY,
+        /** Key number n gets about 1/n of the reads and writes of the first key. */
+        ZIPFIAN
+    }
 
     /** How many requests were sent, and how many of them have succeeded so far. */
     record Tally(long sent, long succeeded) {
@@ -122,6 +132,10 @@ final class OpenLoad {
         if (rate > 0) {
             scheduleRequest();
         }
+    }
+
+    void chooseKeys(Popularity by) {
+        popularity = by;
     }
 
     void limitRequestsPerNode(int limit) {
@@ -180,9 +194,13 @@ final class OpenLoad {
         if (gateway == null || gateway.inFlight().size() >= maxInFlight) {
             return;
         }
-        Key key = keys.get(random.nextInt(keys.size()));
+        int index = popularity == Popularity.ZIPFIAN
+                ? (int) (Math.pow(2 * keys.size() + 1, random.nextDouble()) - 1) / 2
+                : random.nextInt(keys.size());
         int number = history.nextNumber();
-        if (random.nextInt(10) > 0) {
+        boolean reads = random.nextInt(10) > 0;
+        Key key = keys.get(popularity == Popularity.ONE_KEY && reads && random.nextInt(4) == 0 ? 0 : index);
+        if (reads) {
             await(gateway, history.begin(number, key, new Action.Get()),
                     () -> gateway.node().get(key, Consistency.LINEARIZABLE, CALL).thenApply(this::outcomeOfRead));
         } else {

@@ -119,6 +119,9 @@ enum Mutant {
     EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.CONDITION_ON_AN_EXPIRED_VALUE,
             "register.coordinator.write.ExpiredKeptMutant",
             "register.coordinator.write.Write#decide"),
+    /** A read joins a run that began before it arrived. */
+    RUN_JOINED_LATE(Shape.READS_DURING_EARLIER_RUNS, "register.coordinator.RunJoinedLateMutant",
+            "register.coordinator.PlainReads#read"),
     /** A sealed replica serves requests in the epoch whose rows it hands over. */
     SEAL_IGNORED(Shape.WRITE_AFTER_THE_SEAL, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
     /** A member of the next epoch transfers the state from one current member instead of a majority. */

@@ -57,7 +57,7 @@ class MutantTest {
     @ParameterizedTest
     @EnumSource(names = {"OLDER_EPOCH_READ", "ABSENT_AT_ZERO", "SEAL_IGNORED", "CORRUPT_WITHOUT_PROMISE",
             "FIRST_PROMISE_TAKEN", "DEPARTED_FORGOTTEN", "SENT_FORGOTTEN", "ANY_TRANSITION", "BATCH_COUNTS_ONCE",
-            "FAILED_FROM_PREPARE_ALONE"})
+            "FAILED_FROM_PREPARE_ALONE", "RUN_JOINED_LATE"})
     @Tag("long")
     void isCaughtWhicheverReplicaHasWhichRole(Mutant mutant) throws Throwable {
         for (long seed = 1; seed <= 3; seed++) {

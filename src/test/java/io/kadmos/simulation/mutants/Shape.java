@@ -44,6 +44,7 @@ import io.kadmos.simulation.scenarios.ReconfigurationScenarios;
 import io.kadmos.simulation.scenarios.RecoveryScenarios;
 import io.kadmos.simulation.scenarios.RepairScenarios;
 import io.kadmos.simulation.scenarios.RetryScenarios;
+import io.kadmos.simulation.scenarios.SharedReadScenario;
 import io.kadmos.simulation.scenarios.SnapshotScenarios;
 import io.kadmos.simulation.scenarios.TransactionScenarios;
 import io.kadmos.simulation.scenarios.UpgradeScenarios;
@@ -271,6 +272,8 @@ public enum Shape {
     LEASED_BY_A_WRONG_CLOCK(LeaseScenarios::leasedByAWrongClock),
     /** All clocks step by hours at the same moment. */
     ALL_CLOCKS_STEP(LeaseScenarios::allClocksStep),
+    /** Reads arrive after a write, while earlier runs of their key still wait for responses. */
+    READS_DURING_EARLIER_RUNS(SharedReadScenario::readsDuringEarlierRuns),
     /** A promise is forgotten in a restart while two gateways write. */
     PROMISE_LOST_IN_A_RESTART(CompetingWritersScenario::forgottenInARestart),
     /** A promise is lost with a corrupt row while two gateways write. */

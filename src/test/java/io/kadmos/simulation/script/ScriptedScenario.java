@@ -218,6 +218,11 @@ public final class ScriptedScenario {
         return scenario.network().carried();
     }
 
+    /** Delays every datagram that is sent from now on. */
+    public void distance(Duration oneWay) {
+        scenario.network().distance(oneWay);
+    }
+
     public void slowNetwork(Duration latency) {
         scenario.network().conditions(new NetworkConditions(latency, 0, 0, 0, 0));
     }

@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.coordinator;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,6 +33,11 @@ final class QuorumReads {
      * cheaper than queueing at the replicas, where every request would be retransmitted.
      */
     private static final int MAX_ASKING = 32;
+    /**
+     * A read of replicas that are this far away needs no turn among those. Its requests spend their time on the network
+     * and in no queue, and the turns would allow fewer than 6,400 reads per second.
+     */
+    private static final Duration FAR = Duration.ofMillis(5);
     /** Includes slow reads. Leaves half of the limit on open requests to one node for other work. */
     private static final int MAX_READS = 128;
 
@@ -92,7 +98,8 @@ final class QuorumReads {
         };
         Runnable start = () -> new ReadRun(read.through, read.key, read.deadline, turn::release, end).start();
         Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
-        place.hold(read.deadline, () -> turn.hold(read.deadline, start, refuse), refuse);
+        boolean isFar = read.through.distanceToQuorum(read.key).compareTo(FAR) >= 0;
+        place.hold(read.deadline, isFar ? start : () -> turn.hold(read.deadline, start, refuse), refuse);
     }
 
     private void acceptAgain(Request read, Consumer<ReplicaValue> chosen) {

@@ -87,6 +87,7 @@ public final class RegisterClient {
 
     private final GatewayContext gateway;
     private final QuorumReads reads;
+    private final PlainReads plainReads;
     private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
     private final int chunkReadsPerMember;
     private final KeyQueues queues;
@@ -127,6 +128,7 @@ public final class RegisterClient {
                 node.time(), slots.events(), new FailureDiagnosis(slots.table(), members, slots.loop(), node.names()));
         this.forgetAfter = slots.settings().forgetAfter();
         this.queues = new KeyQueues();
+        this.plainReads = new PlainReads(gateway, reads);
         this.bulk = new BulkWrites(gateway);
         this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
     }
@@ -140,6 +142,11 @@ public final class RegisterClient {
     public void read(Key key, Call call, Consumer<ReadOutcome> done) {
         observe(key, LockHandler.LOWEST_PRIORITY, Deadline.of(call, gateway.loop()),
                 seen -> done.accept(seen.outcome()));
+    }
+
+    /** Like {@link #read}, for a client. Concurrent reads of one key may share a run (protocol.md R32). */
+    public void readShared(Key key, Call call, Consumer<ReadOutcome> done) {
+        plainReads.read(key, Deadline.of(call, gateway.loop()), seen -> done.accept(seen.outcome()));
     }
 
     /** Like {@link #read}, for a transaction. It aborts a younger transaction that it cannot pass (protocol.md X4). */

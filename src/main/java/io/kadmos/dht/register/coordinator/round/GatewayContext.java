@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.coordinator.round;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -53,6 +54,11 @@ public record GatewayContext(SlotTable table, MemberLookup kademlia, PreferredMe
     /** The newest known configuration of a key's slot. */
     public Optional<Configuration> configurationOf(Key key) {
         return table.configuration(table.slotOf(key));
+    }
+
+    /** The time that a read of a key takes without queues; zero while that is unknown. */
+    public Duration distanceToQuorum(Key key) {
+        return configurationOf(key).map(members::distanceToQuorum).orElse(Duration.ZERO);
     }
 
     /** The version for a write that this node receives now. */

@@ -128,6 +128,11 @@ public final class PreferredMembers {
         return rpc.expectedRoundTrip(member.node());
     }
 
+    /** The lowest recent round trip to the last member of the fastest quorum. */
+    Duration distanceToQuorum(Configuration configuration) {
+        return rpc.lowestRoundTrip(fastestFirst(configuration).get(configuration.quorum() - 1).node());
+    }
+
     /** Whether a member works, but is so far behind that it would soon miss writes (protocol.md R28). */
     public boolean isBusy(Member member) {
         return rpc.isBusy(member.node()) && !isSuspected(member);
