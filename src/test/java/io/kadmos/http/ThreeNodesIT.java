@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.testing.FreePorts;
@@ -42,13 +45,29 @@ final class ThreeNodesIT {
         assertThat(nodes.getLast().get("/kv/small").body()).isEqualTo("again");
     }
 
-    private void startCluster() {
+    @Test
+    @Tag("long")
+    void aKeyedRequestNeedsOnlyTheReplicasOfItsOwnKey() {
+        startCluster("--kadmos.replication.factor=1");
+        RunningGateway alice = nodes.getFirst();
+        List<String> own = IntStream.range(0, 40).mapToObj(i -> "lock-" + i)
+                .filter(key -> !alice.get("/cluster/placement?key=" + key).body().matches("(?s).*(bob|carol).*"))
+                .toList();
+
+        nodes.removeLast().close();
+        nodes.removeLast().close();
+
+        assertThat(own).isNotEmpty().allSatisfy(key -> assertThat(
+                alice.send("UNLOCK", "/kv/" + key, "holder", "Idempotency-Key: once").statusCode()).isEqualTo(200));
+    }
+
+    private void startCluster(String... settings) {
         List<Integer> ports = NAMES.stream().map(_ -> FreePorts.draw()).toList();
         String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         for (int i = 0; i < NAMES.size(); i++) {
-            nodes.add(RunningGateway.begin("--kadmos.node.name=" + NAMES.get(i), "--kadmos.peer.port=" + ports.get(i),
+            nodes.add(RunningGateway.begin(Stream.concat(Stream.of(settings), Stream.of("--kadmos.node.name=" + NAMES.get(i), "--kadmos.peer.port=" + ports.get(i),
                     "--kadmos.peer.seeds=" + seeds, "--kadmos.cluster.initial-members=" + String.join(",", NAMES),
-                    "--kadmos.cluster.secret=correct horse battery staple"));
+                    "--kadmos.cluster.secret=correct horse battery staple")).toArray(String[]::new)));
         }
         for (RunningGateway node : nodes) {
             await().atMost(Duration.ofSeconds(60))

@@ -16,6 +16,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.ClusterUsage;
@@ -132,8 +133,12 @@ public final class KeyOperations {
         return applied != null ? applied : earlierUnchanged(write);
     }
 
+    /** It is in the slot of the client's key, so that the request depends on no other replicas. */
     private Key recordOfUnchanged(ClientWrite write) {
-        return Key.of("\0" + operationIds.of(write).hex());
+        OpId op = OperationIds.hash(write.options().idempotencyKey().orElseThrow(),
+                write.kind().text() + " UNCHANGED", write.key());
+        return calls.await(node.recordBeside(write.key(), op))
+                .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NO_CONFIGURATION));
     }
 
     /** Delays the eviction of a cache entry. */
