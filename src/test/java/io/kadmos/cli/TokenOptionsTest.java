@@ -38,6 +38,22 @@ final class TokenOptionsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"--rule app/=read,write --rule app/secret/=read",
+            "--rule app/secret/=read --rule monitor --rule a=write --rule app/secret/x=delete --json"})
+    void printsWhatAShorterPrefixAddsToARule(String options) {
+        assertThat(create(options)).returns(0, Invocation::exitCode).extracting(Invocation::err).asString().contains(
+                "Warning: rules add up, so the prefix \"app/secret/\" also gets write from",
+                "Allows read,write for the prefix \"app/secret/\"");
+    }
+
+    @Test
+    void doesNotWarnOfARuleThatAllowsMoreThanAShorterPrefix() {
+        assertThat(create("--rule app/=read --rule app/in/=read --rule app/in/=write").err()).doesNotContain("Warning")
+                .contains("Allows read for the prefix \"app/\"")
+                .containsOnlyOnce("the prefix \"app/in/\"").contains("Allows read,write for the prefix \"app/in/\"");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"=read", "=admin", "a/", "a/=", "a/=admin", "a/=read --allow write", "a/=read --prefix b/"})
     void refusesAnAmbiguousRule(String rule) {
         assertThat(create("--rule " + rule)).returns(Failure.USAGE, Invocation::exitCode).extracting(Invocation::err)

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -71,8 +73,26 @@ final class TokenOptions {
             terminal.warn("a comma in " + (ownRules.isEmpty() ? "--prefix" : "--rule")
                     + " is part of the prefix; repeat the option for several prefixes");
         }
-        rules().forEach(rule -> terminal.report("Allows " + String.join(",", rule.list("allow", String.class)) + " for "
-                + (rule.text("prefix").isEmpty() ? "all keys" : "the prefix \"" + rule.text("prefix") + "\"")));
+        rules().stream().map(rule -> rule.text("prefix")).distinct().forEach(prefix -> explain(prefix, terminal));
+    }
+
+    /** Rules add up, so a prefix also has the permissions for keys of every shorter prefix with which it begins. */
+    private void explain(String prefix, Terminal terminal) {
+        List<String> own = permissionsOf(prefix::equals);
+        List<String> inherited = permissionsOf(prefix::startsWith).stream()
+                .filter(each -> OF_KEYS.contains(each) && !own.contains(each)).toList();
+        String keys = prefix.isEmpty() ? "all keys" : "the prefix \"" + prefix + "\"";
+        if (!inherited.isEmpty()) {
+            terminal.warn("rules add up, so " + keys + " also gets " + String.join(",", inherited) + " from a shorter"
+                    + " prefix; to allow less for some keys, use prefixes that do not overlap");
+        }
+        terminal.report("Allows " + String.join(",", Stream.concat(own.stream(), inherited.stream()).toList())
+                + " for " + keys);
+    }
+
+    private List<String> permissionsOf(Predicate<String> prefix) {
+        return rules().stream().filter(rule -> prefix.test(rule.text("prefix")))
+                .flatMap(rule -> rule.list("allow", String.class).stream()).distinct().toList();
     }
 
     private List<String> allowOptions() {
