@@ -205,7 +205,7 @@ returns_without host-1 secret-cut secret-cut-file partition del host-1
 echo "== Replace a dead machine"
 stop_node host-1 KILL
 new_machine host-1
-refute waiting-for-full-replication-1 '"healthy":false'
+eventually replication_times_out "is unhealthy"
 verify replacing-a-dead-node-1
 expect 'must get the current tokens file before it starts' kadmos status
 expect 'exit code 4' eval "$(text restarting-nodes-1 | sed 's/host-1 --wait 600/host-2/') || echo exit code \$?"
@@ -254,7 +254,7 @@ verify recovering-from-quorum-loss-2
 verify after-a-recovery-1
 step corrupt-values-1
 step corrupt-values-2
-refute waiting-for-full-replication-1 '"healthy":true'
+eventually replication_times_out "is healthy"
 refute zones-1 '"survivesZoneLoss":false'
 kadmos restore backup.ndjson.gz --keep-existing
 expect hello kadmos get greeting

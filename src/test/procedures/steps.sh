@@ -81,5 +81,11 @@ expect() {
     prints "$@" || fail "${*:2} does not print $1"
 }
 
+# replication_times_out TEXT: whether the wait for full replication, without any time, fails with this text.
+replication_times_out() {
+    prints 'exit code 4' eval "$(text waiting-for-full-replication-1 | sed 's/3600/0/') || echo exit code \$?" \
+        && grep -q -e "$1" "$steps/output"
+}
+
 trap 'fail "line $LINENO: $BASH_COMMAND" >&9' ERR
 exec 9>&1

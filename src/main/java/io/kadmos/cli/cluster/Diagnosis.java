@@ -73,6 +73,20 @@ record Diagnosis(ClusterState state) {
         return List.copyOf(warnings);
     }
 
+    /** Why it is not yet safe to remove a disk; empty if every key has all its copies and no data is moving. */
+    Optional<String> replicationGap() {
+        List<String> gaps = new ArrayList<>(problems());
+        if (underReplicated() > 0) {
+            gaps.add(underReplicated() + " of " + state.slots() + " slots have too few copies. " + copiesAdvice());
+        }
+        state.nodes().stream().filter(node -> node.text("state").equals("draining") && node.number("slots") > 0)
+                .forEach(node -> gaps.add(node.text("name") + " is draining."));
+        if (!state.isSettled()) {
+            gaps.add("data is moving.");
+        }
+        return gaps.stream().findFirst();
+    }
+
     private String quorumLoss() {
         String loss = withoutQuorum() + " of " + state.slots() + " slots have no quorum, so their keys can be neither"
                 + " read nor written. ";

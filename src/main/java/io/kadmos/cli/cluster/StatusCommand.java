@@ -1,12 +1,16 @@
 package io.kadmos.cli.cluster;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 import io.kadmos.cli.common.Action;
 import io.kadmos.cli.common.ClientOptions;
@@ -21,16 +25,68 @@ import io.kadmos.format.Json;
 @Command(description = "Show the nodes, their zones, their disk space and the health of the cluster.", footer = {
         "%nThe exit code is 1 if there is a problem, and each problem comes with what to do about it.",
         "Warnings do not change the exit code. With KADMOS_ALLOW_FULL_DISKS=true, a full disk is only a warning.",
-        "%nExample:", "  kadmos status --url http://host-0:8080"})
+        "With --wait, the exit code is 4 if the keys are not fully replicated in time.",
+        "%nExamples:", "  kadmos status --url http://host-0:8080", "  kadmos status --wait 3600"})
 public final class StatusCommand implements Action {
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+    @Option(names = "--wait", paramLabel = "SECONDS", description = "First wait at most this long until every key has"
+            + " all its copies and no data is moving. With 0, check that once.")
+    @Nullable Integer waitSeconds;
 
     @Mixin
     ClientOptions options = new ClientOptions();
 
     @Override
     public void run(Terminal terminal) {
+        if (waitSeconds != null && waitSeconds < 0) {
+            throw Failure.usage("--wait must be at least 0 seconds, not " + waitSeconds);
+        }
         Nodes nodes = options.connect(terminal);
-        ClusterState state = ClusterState.read(nodes);
+        ClusterState state = waitSeconds == null
+                ? ClusterState.read(nodes)
+                : awaitReplication(nodes, Duration.ofSeconds(waitSeconds), terminal);
+        boolean isHealthy = report(nodes, state, terminal);
+        if (waitSeconds != null) {
+            Optional<String> gap = new Diagnosis(state).replicationGap();
+            if (gap.isPresent()) {
+                throw new Failure(Failure.CONDITION_FAILED,
+                        "the cluster is not fully replicated after " + waitSeconds + " seconds: " + gap.get());
+            }
+        }
+        if (!isHealthy) {
+            throw new Failure("the cluster is unhealthy");
+        }
+        if (waitSeconds != null && !options.isJson) {
+            terminal.print("");
+            terminal.print("Every key is fully replicated.");
+        }
+    }
+
+    /** Returns the first state that is fully replicated, or the state at the end of the time limit. */
+    private static ClusterState awaitReplication(Nodes nodes, Duration limit, Terminal terminal) {
+        long nextReport = System.nanoTime();
+        long deadline = nextReport + limit.toNanos();
+        // The node at the URL may be the one that has just been started.
+        Nodes client = limit.isZero() ? nodes : nodes.retryingRefusals();
+        while (true) {
+            ClusterState state = ClusterState.read(client);
+            Optional<String> gap = new Diagnosis(state).replicationGap();
+            if (gap.isEmpty() || System.nanoTime() - deadline >= 0) {
+                return state;
+            }
+            if (System.nanoTime() - nextReport >= 0) {
+                terminal.report("Waiting: " + gap.get());
+                nextReport = System.nanoTime() + REPORT_INTERVAL.toNanos();
+            }
+            Nodes.pause(POLL_INTERVAL);
+        }
+    }
+
+    /** Prints the nodes, problems and warnings, and returns whether the cluster is healthy. */
+    private boolean report(Nodes nodes, ClusterState state, Terminal terminal) {
         Diagnosis diagnosis = new Diagnosis(state);
         List<String> problems = new ArrayList<>(diagnosis.problems());
         List<String> warnings = new ArrayList<>(diagnosis.warnings());
@@ -60,9 +116,7 @@ public final class StatusCommand implements Action {
             problems.forEach(problem -> terminal.print("Problem: " + problem));
             warnings.forEach(warning -> terminal.print("Warning: " + warning));
         }
-        if (!problems.isEmpty()) {
-            throw new Failure("the cluster is unhealthy");
-        }
+        return problems.isEmpty();
     }
 
     /** Versions before 0.4.0 respond with 404, and a proxy may allow only the routes that they have. */

@@ -1,0 +1,106 @@
+package io.kadmos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import io.kadmos.cli.common.Failure;
+
+/** {@code kadmos status --wait} against a server that reports a sequence of states. */
+final class StatusWaitTest {
+
+    private static final String DONE = "Every key is fully replicated.";
+    private static final State REPLICATED = new State(0, true, "active active active");
+
+    /** @param nodes the state of each node, separated by spaces */
+    private record State(int underReplicated, boolean isSettled, String nodes) {}
+
+    @Test
+    void waitsUntilTheCopiesAreRebuilt() throws IOException {
+        Invocation status = status(List.of(new State(8, false, "active active active"), REPLICATED), "--wait=600");
+
+        assertThat(status.succeeded()).contains("is healthy", DONE);
+        assertThat(status.err()).contains("Waiting: 8 of 8 slots have too few copies");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, true, active active, Add a node", "0, false, active active active, data is moving",
+            "0, true, active active active draining, is draining", "0, true, active active suspect, does not respond"})
+    void exitsWith4IfTheTimeEnds(int underReplicated, boolean isSettled, String nodes, String reason)
+            throws IOException {
+        Invocation status = status(List.of(new State(underReplicated, isSettled, nodes)), "--wait=0");
+
+        assertThat(status.exitCode()).isEqualTo(Failure.CONDITION_FAILED);
+        assertThat(status.err()).contains("not fully replicated", reason);
+        assertThat(status.out()).contains("NODE").doesNotContain(DONE);
+    }
+
+    @Test
+    void aClusterWithTooFewNodesFailsOnlyWithTheOption() throws IOException {
+        List<State> small = List.of(new State(8, true, "active"));
+
+        assertThat(status(small).succeeded()).doesNotContain(DONE);
+        assertThat(status(small, "--wait=1").exitCode()).isEqualTo(Failure.CONDITION_FAILED);
+    }
+
+    @Test
+    void printsOnlyTheObjectWithJson() throws IOException {
+        assertThat(status(List.of(REPLICATED), "--wait=0", "--json").succeeded()).hasLineCount(1)
+                .contains("\"healthy\":true");
+    }
+
+    @Test
+    void rejectsANegativeTime() throws IOException {
+        assertThat(status(List.of(REPLICATED), "--wait=-1").exitCode()).isEqualTo(Failure.USAGE);
+    }
+
+    /** Each poll gets the next state, until the last one. */
+    private static Invocation status(List<State> states, String... options) throws IOException {
+        AtomicInteger polls = new AtomicInteger();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            State state = states.get(Math.min(polls.get(), states.size() - 1));
+            switch (exchange.getRequestURI().getPath()) {
+                case "/cluster" -> respond(exchange, 200, """
+                        {"cluster": {"name": "test"}, "self": {"name": "a"}, "replicationFactor": 3, "settled": %b,
+                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0}}
+                        """.formatted(state.isSettled(), state.underReplicated()));
+                case "/cluster/nodes" -> {
+                    polls.incrementAndGet();
+                    respond(exchange, 200, Stream.of(state.nodes().split(" ", -1))
+                            .map("{\"id\": \"a\", \"name\": \"a\", \"state\": \"%s\", \"slots\": 8}"::formatted)
+                            .collect(Collectors.joining(",", "{\"nodes\": [", "]}")));
+                }
+                default -> respond(exchange, 404, "{}");
+            }
+        });
+        server.start();
+        try {
+            return Invocation.of(Map.of("KADMOS_URL", "http://127.0.0.1:" + server.getAddress().getPort()),
+                    Stream.concat(Stream.of("status"), Stream.of(options)).toArray(String[]::new));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static void respond(HttpExchange exchange, int status, String body) throws IOException {
+        try (exchange) {
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.sendResponseHeaders(status, 0);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+}
