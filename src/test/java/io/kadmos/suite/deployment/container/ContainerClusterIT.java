@@ -73,6 +73,9 @@ final class ContainerClusterIT {
                 .containsPattern("UseG1GC += true").containsPattern("InitialHeapSize += 50331648");
         assertThat(alice.run("sh", "-c", "JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=40 " + java + " && echo started"))
                 .containsPattern("MaxRAMPercentage += 40\\.").endsWith("started\n");
+        assertThat(alice.run("sh", "-c", "JAVA_TOOL_OPTIONS=-XX:+UseSerialGC " + java + " && echo started"))
+                .containsPattern("UseSerialGC += true").endsWith("started\n");
+        assertThat(alice.run("sh", "-c", "_JAVA_OPTIONS=-XX:+UseParallelGC kadmos --help")).contains("remove-node");
     }
 
     @Test
