@@ -34,11 +34,6 @@ public final class OverloadScenarios {
         });
     }
 
-    /** Twenty nodes are four times slower for a while. */
-    public static Ending slowNodes(long seed) {
-        return recovery(seed, Capacity.OF_20, Disturbance.SUDDEN_START, Disturbance.SLOW_NODES);
-    }
-
     /** Five nodes admit more reads than they can serve by the deadline, and must keep most of their throughput. */
     public static Ending longQueues(long seed) {
         return ending(() -> {

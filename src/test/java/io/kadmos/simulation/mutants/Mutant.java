@@ -503,7 +503,7 @@ enum Mutant {
     SAVED_COPY_IS_FRESH(Shape.REVOKED_WHILE_DOWN, "register.access.SavedCopyIsFreshMutant",
             "register.access.AccessCopy#startPolling"),
     /** Every slow round starts a lookup of its slot. */
-    LOOKUPS_UNLIMITED(Shape.SLOW_NODES, "slot.LookupsUnlimitedMutant", "slot.SlotLocator#lookUpMembers"),
+    LOOKUPS_UNLIMITED(Shape.SLOW_ROUNDS, "slot.LookupsUnlimitedMutant", "slot.SlotLocator#lookUpMembers"),
     /** Every overdue request is retransmitted. */
     RETRANSMISSIONS_UNLIMITED(Shape.SUDDEN_START, "rpc.RetransmissionsUnlimitedMutant",
             "rpc.RetransmissionBudget#trySpend"),

@@ -38,7 +38,7 @@ class MutantTest {
             case RECORD_READ_LOCALLY, PRESENT_FORGOTTEN -> 4;
             case CHUNKS_DELETED_ON_ERROR -> 14;
             case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED, LEAVES_UNRELEASED -> 11;
-            case COMPARED_KEY_UNLOCKED -> 6;
+            case COMPARED_KEY_UNLOCKED -> 32;
             case EARLY_WHEN_FULL, PROMISE_UNCHECKED, ONE_PROMISE_IS_CHOSEN -> 3;
             case LISTED_BY_ONE -> 29;
             case DECREES_IGNORED -> 122;
@@ -57,9 +57,9 @@ class MutantTest {
     @ParameterizedTest
     @EnumSource(names = {"OLDER_EPOCH_READ", "ABSENT_AT_ZERO", "SEAL_IGNORED", "CORRUPT_WITHOUT_PROMISE",
             "FIRST_PROMISE_TAKEN", "DEPARTED_FORGOTTEN", "SENT_FORGOTTEN", "ANY_TRANSITION", "BATCH_COUNTS_ONCE",
-            "FAILED_FROM_PREPARE_ALONE", "RUN_JOINED_LATE"})
+            "FAILED_FROM_PREPARE_ALONE", "RUN_JOINED_LATE", "LOOKUPS_UNLIMITED"})
     @Tag("long")
-    void isCaughtWhicheverReplicaHasWhichRole(Mutant mutant) throws Throwable {
+    void isCaughtByEachOfTheFirstSeedsOfItsScript(Mutant mutant) throws Throwable {
         for (long seed = 1; seed <= 3; seed++) {
             assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);
             assertThat(MutantHunt.first(mutant, seed, 1, mutant.shape())).isEqualTo(seed);

@@ -19,6 +19,7 @@ import io.kadmos.dht.register.transaction.ReleasedLayout;
 import io.kadmos.dht.register.upkeep.LockInANewEpoch;
 import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.runtime.Invariants;
+import io.kadmos.dht.slot.SlowRounds;
 import io.kadmos.dht.slot.transfer.EqualToItself;
 import io.kadmos.dht.slot.transfer.LargeSlotRenewal;
 import io.kadmos.dht.slot.transfer.StoredLate;
@@ -343,8 +344,8 @@ public enum Shape {
     CORRUPT_BODY_AND_LOST_MEMBER(DiskSpaceScenarios::corruptBodyAndLostMember),
     /** The load of 20 nodes starts at a high rate. */
     SUDDEN_START(OverloadScenarios::suddenStart),
-    /** Twenty nodes under load are four times slower for a while. */
-    SLOW_NODES(OverloadScenarios::slowNodes),
+    /** Several rounds of one gateway are slow at the same moment. */
+    SLOW_ROUNDS(rare("each slow round starts a lookup", SlowRounds::multiplyLookups)),
     /** Five nodes admit more reads than they can serve by the deadline. */
     LONG_QUEUES(OverloadScenarios::longQueues),
     /** A node with more than 128 peers begins to drain. */
