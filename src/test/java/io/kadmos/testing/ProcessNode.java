@@ -129,6 +129,7 @@ public final class ProcessNode {
         isOfThisVersion = !program.contains("-jar") || program.contains(jar().toString());
         List<String> command = new ArrayList<>(java.words());
         command.add("-Djava.io.tmpdir=" + directory);
+        command.add("-ea:io.kadmos...");
         command.addAll(program);
         command.addAll(List.of("--server.port=" + httpPort,
                 "--management.server.port=" + managementPort, "--kadmos.peer.port=" + peerPort,
