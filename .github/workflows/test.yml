@@ -1,6 +1,8 @@
 name: Test
 
 on:
+  push:
+    branches: [main]
   pull_request:
   workflow_call:
 
@@ -32,9 +34,13 @@ jobs:
           mkdir "$RUNNER_TEMP/jdk"
           tar -c --dereference --ignore-failed-read -C "$JAVA_HOME" . | tar -x -C "$RUNNER_TEMP/jdk"
           test -s "$RUNNER_TEMP/jdk/lib/security/cacerts"
-      # The script needs Debian 12 and root, mounts file systems and starts its own Docker engine.
+      # A runner's disk may be close to the 85% at which nodes reject writes, and one test stores 3 GiB.
+      - if: matrix.stages == 'faults'
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      # The script needs Debian 12 and root, mounts file systems and starts its own Docker engine. /tmp is a volume,
+      # because the tests cannot make a disk image on overlayfs fail.
       - run: >
-          docker run --rm --init --privileged --volume /var/lib/docker
+          docker run --rm --init --privileged --volume /var/lib/docker --volume /tmp
           --volume "$RUNNER_TEMP/jdk:/usr/lib/jvm/temurin-25:ro"
           --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro"
           --volume "$PWD:/kadmos" --workdir /kadmos --env LANG=C.UTF-8
