@@ -39,7 +39,8 @@ final class ProxyConfiguration {
             String keyword = line.substring(0, line.indexOf(' '));
             configuration = configuration.replaceFirst(keyword + " .*", Matcher.quoteReplacement(line));
         }
-        return configuration;
+        // From 3.3 on, HAProxy sends the request's host as SNI by default. This makes older versions do the same.
+        return configuration.replace("default-server ", "default-server sni req.hdr(host),field(1,:) ");
     }
 
     private static String tlsLines(String proxy, Path certificate, Path ca) throws IOException {

@@ -1,0 +1,43 @@
+package io.kadmos.suite.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import io.kadmos.http.RunningGateway;
+import io.kadmos.testing.Tool;
+
+/** The documented HAProxy with TLS, under a name that the certificate of the node lacks. */
+@Tag("long")
+final class HaproxyTlsIT {
+
+    @Test
+    void forwardsARequestForTheNameOfTheProxy(@TempDir Path directory) throws Exception {
+        Path node = selfSign(directory, "localhost");
+        Path proxy = selfSign(directory, "kv.example");
+        try (RunningGateway gateway = RunningGateway.start("--server.ssl.certificate=" + node,
+                "--server.ssl.certificate-private-key=" + node);
+                Haproxy haproxy = new Haproxy(directory,
+                        ProxyConfiguration.haproxyWithTls(List.of("127.0.0.1:" + gateway.port("local.server.port")),
+                                List.of(gateway.port("local.management.port")), proxy, node))) {
+            assertThat(Tool.named("curl").run("-sSi", "--noproxy", "*", "--cacert", proxy.toString(), "--connect-to",
+                    "::127.0.0.1:" + haproxy.port(), "https://kv.example/cluster").succeeded())
+                    .containsPattern("^HTTP/\\S+ 200");
+        }
+    }
+
+    /** A file with a key and its certificate. */
+    private static Path selfSign(Path directory, String name) throws Exception {
+        Path key = directory.resolve(name + ".key");
+        Path certificate = directory.resolve(name + ".crt");
+        Tool.named("openssl").run("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=" + name, "-addext",
+                "subjectAltName=DNS:" + name, "-keyout", key.toString(), "-out", certificate.toString()).succeeded();
+        return Files.writeString(directory.resolve(name + ".pem"),
+                Files.readString(certificate) + Files.readString(key));
+    }
+}
