@@ -1,11 +1,12 @@
 # Prometheus alerting rules for Kadmos. Investigate a warning within a day, and a critical alert immediately.
 # Each runbook_url is relative to the repository; the chart value metrics.prometheusRule.runbookBaseUrl replaces "docs".
+# The labels cluster, job and namespace identify a Kadmos cluster. Series need not have cluster or namespace.
 groups:
   - name: kadmos-data
     rules:
       - alert: KadmosSlotsWithoutQuorum
         # The minimum over all nodes: a single isolated node reports more, and has its own alert.
-        expr: min by (job, namespace) (kadmos_slots_without_quorum) > 0
+        expr: min by (cluster, job, namespace) (kadmos_slots_without_quorum) > 0
         for: 30s
         labels:
           severity: critical
@@ -14,7 +15,7 @@ groups:
           description: Restart the nodes that /cluster/nodes lists as suspect. If their disks are permanently lost, see POST /cluster/recover.
           runbook_url: docs/troubleshooting.md#kadmosslotswithoutquorum
       - alert: KadmosSlotsUnderReplicated
-        expr: max by (job, namespace) (kadmos_slots_under_replicated) > 0
+        expr: max by (cluster, job, namespace) (kadmos_slots_under_replicated) > 0
         # Longer than a node restart.
         for: 5m
         labels:
@@ -24,7 +25,7 @@ groups:
           description: A node is down, or there are too few nodes. An unresponsive replica is replaced after kadmos.replication.replace-after if another node is available.
           runbook_url: docs/troubleshooting.md#kadmosslotsunderreplicated
       - alert: KadmosZonesUnprotected
-        expr: min by (job, namespace) (kadmos_slots_zone_unprotected and kadmos_zones > 0) > 0
+        expr: min by (cluster, job, namespace) (kadmos_slots_zone_unprotected and kadmos_zones > 0) > 0
         # Longer than it usually takes to move the slots.
         for: 30m
         labels:
@@ -62,12 +63,15 @@ groups:
     rules:
       - alert: KadmosBackupMissing
         # Requires kube-state-metrics. The period is the longest interval between two runs in the past week, so that
-        # a schedule may skip weekends. The chart replaces the selector with that of its own CronJob.
+        # a schedule may skip weekends. The chart replaces the name kadmos-backup with that of its own CronJob. The
+        # CronJobs of other releases are found by the names of their nodes: shop-0 belongs to shop-backup.
         expr: |-
-          time() - (max by (namespace, cronjob) (kube_cronjob_status_last_successful_time{cronjob="kadmos-backup"})
-            or max by (namespace, cronjob) (kube_cronjob_created{cronjob="kadmos-backup"}))
-          > 2 * max_over_time((max by (namespace, cronjob) (kube_cronjob_next_schedule_time{cronjob="kadmos-backup"})
-            - max by (namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob="kadmos-backup"}))[8d:5m])
+          time() - (max by (cluster, namespace, cronjob) (kube_cronjob_status_last_successful_time{cronjob=~".+-backup"})
+            or max by (cluster, namespace, cronjob) (kube_cronjob_created{cronjob=~".+-backup"}))
+          > 2 * max_over_time((max by (cluster, namespace, cronjob) (kube_cronjob_next_schedule_time{cronjob=~".+-backup"})
+            - max by (cluster, namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-backup"}))[8d:5m])
+          and on (cluster, namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob="kadmos-backup"}
+            or label_replace(last_over_time(kadmos_node_info[1h]), "cronjob", "$1-backup", "name", "(.{0,44}[^-]).*-[0-9]+"))
         for: 10m
         labels:
           severity: warning
@@ -79,9 +83,12 @@ groups:
         # A node reports 0 after a restart, so the rule looks back as far as Prometheus keeps data by default.
         # KadmosBackupMissing covers a cluster with the CronJob, whose schedule it knows.
         expr: |-
-          time() - (max by (job, namespace) (max_over_time(kadmos_backup_last_complete_timestamp_seconds[15d])) > 0) > 2 * 86400
-          and on (job, namespace) last_over_time(kadmos_node_info[1h])
-          unless on (namespace) kube_cronjob_created{cronjob="kadmos-backup"}
+          time() - (max by (cluster, job, namespace) (max_over_time(kadmos_backup_last_complete_timestamp_seconds[15d])) > 0) > 2 * 86400
+          and on (cluster, job, namespace) last_over_time(kadmos_node_info[1h])
+          unless on (cluster, namespace) kube_cronjob_created{cronjob="kadmos-backup"}
+          unless on (cluster, job, namespace) (
+            label_replace(last_over_time(kadmos_node_info[1h]), "cronjob", "$1-backup", "name", "(.{0,44}[^-]).*-[0-9]+")
+            and on (cluster, namespace, cronjob) kube_cronjob_created)
         for: 1h
         labels:
           severity: warning
@@ -91,9 +98,9 @@ groups:
           runbook_url: docs/troubleshooting.md#kadmosbackupold
       - alert: KadmosBackupInconsistent
         expr: |-
-          max by (job, namespace) (max_over_time(kadmos_backup_last_complete_timestamp_seconds[15d]))
-            > max by (job, namespace) (max_over_time(kadmos_backup_last_consistent_timestamp_seconds[15d]))
-          and on (job, namespace) last_over_time(kadmos_node_info[1h])
+          max by (cluster, job, namespace) (max_over_time(kadmos_backup_last_complete_timestamp_seconds[15d]))
+            > max by (cluster, job, namespace) (max_over_time(kadmos_backup_last_consistent_timestamp_seconds[15d]))
+          and on (cluster, job, namespace) last_over_time(kadmos_node_info[1h])
         for: 1h
         labels:
           severity: warning
@@ -107,9 +114,9 @@ groups:
       - alert: KadmosClusterDown
         # A job had Kadmos metrics within a day, or has a Kadmos name and a failing target, and has no such metrics now.
         expr: |-
-          (group by (job, namespace) (last_over_time(kadmos_readiness{reason="ready"}[1d]))
-            or group by (job, namespace) (up{job=~"(.*[/-])?kadmos(-headless)?"} == 0))
-          unless on (job, namespace) kadmos_readiness
+          (group by (cluster, job, namespace) (last_over_time(kadmos_readiness{reason="ready"}[1d]))
+            or group by (cluster, job, namespace) (up{job=~"(.*[/-])?kadmos(-headless)?"} == 0))
+          unless on (cluster, job, namespace) kadmos_readiness
         for: 2m
         labels:
           severity: critical
@@ -136,7 +143,7 @@ groups:
           description: Large datagrams are lost, so large values and state transfers stall. Lower kadmos.peer.max-datagram-bytes on every node, or raise the MTU. The readiness message names the other nodes.
           runbook_url: docs/troubleshooting.md#kadmoslongdatagramslost
       - alert: KadmosBrokenLink
-        expr: max by (job, namespace) (kadmos_broken_links) > 0
+        expr: max by (cluster, job, namespace) (kadmos_broken_links) > 0
         for: 2m
         labels:
           severity: warning
@@ -145,7 +152,7 @@ groups:
           description: The member brokenLinks of /cluster names the nodes. Check that UDP traffic passes between them in both directions.
           runbook_url: docs/troubleshooting.md#kadmosbrokenlink
       - alert: KadmosWrongSecret
-        expr: sum by (job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[5m])) > 10
+        expr: sum by (cluster, job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[5m])) > 10
         for: 1m
         labels:
           severity: warning
@@ -172,7 +179,7 @@ groups:
           description: The message at /actuator/health/readiness explains what to do.
           runbook_url: docs/troubleshooting.md#kadmosnodenotready
       - alert: KadmosNodeSilent
-        expr: max by (job, namespace) (kadmos_nodes{state="suspect"}) > 0
+        expr: max by (cluster, job, namespace) (kadmos_nodes{state="suspect"}) > 0
         for: 5m
         labels:
           severity: warning
@@ -196,7 +203,7 @@ groups:
         expr: |-
           (disk_free_bytes / disk_total_bytes < 0.25
             or (disk_free_bytes / disk_total_bytes < 0.5 and predict_linear(disk_free_bytes[1h], 4 * 3600) < 0))
-          and on (job, namespace, instance) kadmos_storage_bytes
+          and on (cluster, job, namespace, instance) kadmos_storage_bytes
         for: 10m
         labels:
           severity: warning
@@ -250,7 +257,7 @@ groups:
           description: Requests will soon queue. If the node has idle cores, more cores do not help, so add nodes.
           runbook_url: docs/troubleshooting.md#kadmoseventloopbusy
       - alert: KadmosQuotaNearlyFull
-        expr: max by (job, namespace, prefix) (kadmos_prefix_bytes / ignoring (kind) kadmos_prefix_limit_bytes{kind="quota"}) > 0.9
+        expr: max by (cluster, job, namespace, prefix) (kadmos_prefix_bytes / ignoring (kind) kadmos_prefix_limit_bytes{kind="quota"}) > 0.9
         for: 5m
         labels:
           severity: warning
@@ -259,7 +266,7 @@ groups:
           description: Writes that grow the prefix will get 507. Delete keys, or raise the quota.
           runbook_url: docs/troubleshooting.md#kadmosquotanearlyfull
       - alert: KadmosPoliciesDiffer
-        expr: max by (job, namespace) (kadmos_policies_differing_nodes > 0 or kadmos_policies_file_invalid > 0)
+        expr: max by (cluster, job, namespace) (kadmos_policies_differing_nodes > 0 or kadmos_policies_file_invalid > 0)
         for: 10m
         labels:
           severity: warning
@@ -268,7 +275,7 @@ groups:
           description: The intended policies are not in force everywhere. Give all nodes the same valid file.
           runbook_url: docs/troubleshooting.md#kadmospoliciesdiffer
       - alert: KadmosSlowDisk
-        expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (cluster, job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels:
           severity: warning
@@ -277,7 +284,7 @@ groups:
           description: Writes wait for the disks of a quorum. Check for other processes that use the disk.
           runbook_url: docs/troubleshooting.md#kadmosslowdisk
       - alert: KadmosDatagramsDropped
-        expr: sum by (job, namespace, instance, reason) (rate(kadmos_datagrams_dropped_total{reason!~"unknown-key|not-authentic"}[5m])) > 1
+        expr: sum by (cluster, job, namespace, instance, reason) (rate(kadmos_datagrams_dropped_total{reason!~"unknown-key|not-authentic"}[5m])) > 1
         for: 5m
         labels:
           severity: warning
@@ -289,7 +296,7 @@ groups:
   - name: kadmos-clients
     rules:
       - alert: KadmosSlowOperations
-        expr: histogram_quantile(0.99, sum by (job, namespace, operation, le) (rate(kadmos_kv_operations_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (cluster, job, namespace, operation, le) (rate(kadmos_kv_operations_seconds_bucket[5m]))) > 0.5
         for: 5m
         labels:
           severity: warning
@@ -299,8 +306,8 @@ groups:
           runbook_url: docs/troubleshooting.md#kadmosslowoperations
       - alert: KadmosFailedOperations
         expr: |-
-          sum by (job, namespace) (rate(kadmos_kv_operations_seconds_count{outcome=~"not-applied|unknown"}[5m]))
-            / sum by (job, namespace) (rate(kadmos_kv_operations_seconds_count[5m])) > 0.01
+          sum by (cluster, job, namespace) (rate(kadmos_kv_operations_seconds_count{outcome=~"not-applied|unknown"}[5m]))
+            / sum by (cluster, job, namespace) (rate(kadmos_kv_operations_seconds_count[5m])) > 0.01
         for: 5m
         labels:
           severity: critical
@@ -345,7 +352,7 @@ groups:
           description: The node keeps the previous version, so entries that were only removed from the file still work, and it cannot restart. Its log names the line.
           runbook_url: docs/troubleshooting.md#kadmostokensfileinvalid
       - alert: KadmosTokensFilesDiffer
-        expr: max by (job, namespace) (kadmos_auth_file_hash) != min by (job, namespace) (kadmos_auth_file_hash)
+        expr: max by (cluster, job, namespace) (kadmos_auth_file_hash) != min by (cluster, job, namespace) (kadmos_auth_file_hash)
         for: 15m
         labels:
           severity: warning
@@ -354,7 +361,7 @@ groups:
           description: A revoked token may still work on some nodes. Give all nodes the current file.
           runbook_url: docs/troubleshooting.md#kadmostokensfilesdiffer
       - alert: KadmosCertificateExpiresSoon
-        expr: min by (job, namespace, instance) (ssl_chain_expiry_seconds{source!="truststore"}) < 14 * 86400 and on (job, namespace, instance) kadmos_node_info
+        expr: min by (cluster, job, namespace, instance) (ssl_chain_expiry_seconds{source!="truststore"}) < 14 * 86400 and on (cluster, job, namespace, instance) kadmos_node_info
         for: 15m
         labels:
           severity: warning

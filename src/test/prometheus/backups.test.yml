@@ -74,3 +74,36 @@ tests:
               runbook_url: docs/troubleshooting.md#kadmosbackupinconsistent
       - eval_time: 5h
         alertname: KadmosBackupInconsistent
+
+  # No CronJob has the name that the rules have. That of "late" runs daily, and never succeeds.
+  - name: the CronJob of another release is judged by its schedule, and that of another application is ignored
+    interval: 30m
+    input_series:
+      - series: kadmos_backup_last_complete_timestamp_seconds{job="shop-headless", namespace="b", instance="a"}
+        values: 0 0 3600x110
+      - series: kadmos_node_info{job="shop-headless", namespace="b", instance="a", name="shop-0"}
+        values: 1x110
+      - series: kube_cronjob_created{namespace="b", cronjob="shop-backup"}
+        values: 0x110
+      - series: kadmos_backup_last_complete_timestamp_seconds{job="manual", namespace="b", instance="b"}
+        values: 0 0 3600x110
+      - series: kadmos_node_info{job="manual", namespace="b", instance="b", name="manual-0"}
+        values: 1x110
+      - series: kube_cronjob_created{namespace="b", cronjob="postgres-backup"}
+        values: 0x110
+      - series: kadmos_node_info{job="late", namespace="c", instance="a", name="late-1-kadmos-10"}
+        values: 1x110
+      - series: kube_cronjob_created{namespace="c", cronjob="late-1-kadmos-backup"}
+        values: 0x110
+      - series: kube_cronjob_status_last_schedule_time{namespace="c", cronjob="late-1-kadmos-backup"}
+        values: 0x110
+      - series: kube_cronjob_next_schedule_time{namespace="c", cronjob="late-1-kadmos-backup"}
+        values: 86400x110
+    promql_expr_test:
+      - expr: count by (alertname, namespace, job) (ALERTS{alertname=~"KadmosBackup.*", alertstate="firing"})
+        eval_time: 51h
+        exp_samples:
+          - labels: '{alertname="KadmosBackupOld", namespace="b", job="manual"}'
+            value: 1
+          - labels: '{alertname="KadmosBackupMissing", namespace="c"}'
+            value: 1

@@ -21,6 +21,7 @@ import io.kadmos.testing.Tool;
 final class DashboardIT {
 
     private static final JsonMapper JSON = new JsonMapper();
+    private static final Path DASHBOARD = Path.of("charts/kadmos/files/dashboard.json");
     private static final List<String> OF_EVERY_SPRING_APPLICATION = List.of("HTTP responses", "Volume usage", "CPU",
             "Heap", "Garbage collection");
 
@@ -28,6 +29,8 @@ final class DashboardIT {
     private Path directory;
     private final List<Map<String, String>> series = new ArrayList<>();
     private final List<Map<String, Object>> checks = new ArrayList<>();
+    /** The label {@code cluster} of the series that are added next. If empty, they lack it. */
+    private String kubernetes = "";
 
     @Test
     void aHealthyClusterHidesNoOutageOfAnother() throws Exception {
@@ -40,6 +43,54 @@ final class DashboardIT {
         expect(query("Slots without a quorum", "staging"), 0);
         expect(query("Keys", ".*"), 20);
         evaluate();
+    }
+
+    @Test
+    void aHealthyClusterHidesNoOutageInAnotherKubernetesCluster() throws Exception {
+        kubernetes = "east";
+        node("production", "a", 1, 0, "x30");
+        kubernetes = "west";
+        node("production", "a", 0, 4096, "x30");
+
+        expect(query("Ready nodes", ".*"), 0);
+        expect(query("Slots without a quorum", ".*"), 4096);
+        expect(query("Keys", ".*"), 20);
+        expect(query("Ready nodes", "east", ".*"), 1);
+        expect(query("Slots without a quorum", "east", ".*"), 0);
+        evaluate();
+    }
+
+    @Test
+    void everyQueryFollowsTheChoiceOfCluster() {
+        JsonNode dashboard = JSON.readTree(DASHBOARD);
+        assertThat(dashboard.at("/templating/list").findValuesAsString("name")).contains("cluster");
+        assertThat(dashboard.findValuesAsString("expr")).isNotEmpty()
+                .allSatisfy(query -> assertThat(query).contains("$cluster").doesNotContain("{job=", "(job,"));
+    }
+
+    @Test
+    void readinessIsGreenOnlyForANodeThatIsReady() throws Exception {
+        List<String> reasons = List.of("isolated", "storage-full", "ready");
+        for (String current : reasons) {
+            reasons.forEach(reason -> add("kadmos_readiness", current, "a", "reason='" + reason + "'",
+                    reason.equals(current) ? "1x30" : "0x30"));
+            expect("count(" + query("Readiness", current) + ")", 1);
+            expect("sum(" + query("Readiness", current) + ")", reasons.indexOf(current));
+        }
+
+        assertThat(panel("Readiness").at("/fieldConfig/defaults/thresholds/steps"))
+                .map(step -> step.get("color").asString() + " from " + step.get("value"))
+                .containsExactly("red from null", "orange from 1", "green from 2");
+        evaluate();
+    }
+
+    @Test
+    void theFreeSpaceHasAnAxisOfItsOwn() {
+        JsonNode panel = panel("Stored data");
+        JsonNode override = panel.at("/fieldConfig/overrides/0");
+        assertThat(override.path("properties").toString()).contains("\"custom.axisPlacement\",\"value\":\"right\"");
+        assertThat(panel.get("targets")).filteredOn(each -> each.get("refId").equals(override.at("/matcher/options")))
+                .singleElement().asString().contains("kadmos_storage_free_bytes");
     }
 
     @Test
@@ -93,9 +144,9 @@ final class DashboardIT {
     }
 
     private void add(String name, String namespace, String instance, String labels, String values) {
-        series.add(Map.of("series",
-                "%s{job='kadmos',namespace='%s',instance='%s',%s}".formatted(name, namespace, instance, labels),
-                "values", values));
+        String cluster = kubernetes.isEmpty() ? "" : "cluster='" + kubernetes + "',";
+        series.add(Map.of("series", "%s{%sjob='kadmos',namespace='%s',instance='%s',%s}".formatted(name, cluster,
+                namespace, instance, labels), "values", values));
     }
 
     private void expect(String query, int value) {
@@ -104,10 +155,17 @@ final class DashboardIT {
     }
 
     private static String query(String title, String namespace) {
-        JsonNode panel = JSON.readTree(Path.of("charts/kadmos/files/dashboard.json")).get("panels").valueStream()
+        return query(title, ".*", namespace);
+    }
+
+    private static String query(String title, String cluster, String namespace) {
+        return panel(title).at("/targets/0/expr").asString().replace("$__rate_interval", "5m").replace("$__range", "1h")
+                .replace("$cluster", cluster).replace("$job", "kadmos").replace("$namespace", namespace);
+    }
+
+    private static JsonNode panel(String title) {
+        return JSON.readTree(DASHBOARD).get("panels").valueStream()
                 .filter(each -> each.get("title").asString().equals(title)).findFirst().orElseThrow();
-        return panel.at("/targets/0/expr").asString().replace("$__rate_interval", "5m").replace("$__range", "1h")
-                .replace("$job", "kadmos").replace("$namespace", namespace);
     }
 
     private void evaluate() throws Exception {

@@ -209,7 +209,7 @@ final class PrometheusIT {
 
     private static String expression(JsonNode target) {
         return target.get("expr").asString().replace("$__rate_interval", "10s").replace("$job", "kadmos")
-                .replace("$namespace", ".*").replace("$__range", "1h");
+                .replace("$cluster", ".*").replace("$namespace", ".*").replace("$__range", "1h");
     }
 
     private static void rulesAreSilent(Prometheus prometheus) throws IOException, InterruptedException {
