@@ -1,17 +1,17 @@
 # All values and their defaults. Unknown values are rejected. REFERENCE.md explains how the chart works.
 
-# Values that a parent chart shares.
+# Values that a parent chart shares. Other global values are ignored, and so is "enabled", a dependency's condition.
 global:
   # Overrides image.registry.
   imageRegistry: ""
-  # Added to image.pullSecrets.
+  # Added to image.pullSecrets. Each is a name, or { name: … }.
   imagePullSecrets: []
 
 # Replaces the chart's name in the names of the objects.
 nameOverride: ""
 # Replaces the full name, with which the names of all objects begin.
 fullnameOverride: ""
-# Added to every object.
+# Added to every object. They override the chart's labels, except those that a selector matches.
 commonLabels: {}
 # Added to every object.
 commonAnnotations: {}
@@ -163,7 +163,7 @@ backup:
   activeDeadlineSeconds: 21600
   # A Secret whose key "token" has the backup permission. If empty, one is generated. Required with auth.existingSecret.
   tokenSecret: ""
-  # The volume of the backups. An empty storageClass means the cluster's default.
+  # The volume of the backups. An empty storageClass means the cluster's default, and "-" means no class.
   persistence:
     # If empty, the chart creates a claim, which remains after helm uninstall.
     existingClaim: ""
@@ -173,7 +173,7 @@ backup:
   # Containers that run after each successful backup, for example to upload it. They can mount the volume "backups".
   afterBackup: []
 
-# The pods of all Jobs: hooks, backup and restore. They also use nodeSelector, tolerations and the security contexts.
+# The pods of hooks, backup, restore and helm test. They also use nodeSelector, tolerations and the security contexts.
 jobs:
   # The URL of the cluster. If empty, http(s)://<full name>.<namespace>.svc, for which a certificate must be valid.
   url: ""
@@ -185,7 +185,7 @@ jobs:
   trustSystemCa: false
   podLabels: {}
   podAnnotations: {}
-  # If empty: requests of 100m and 128Mi, and a limit of 256Mi.
+  # If empty: requests of 100m and 128Mi, and a limit of 256Mi. The pod of helm test gets less.
   resources: {}
 
 # The ports of a node: clients (TCP), probes and metrics (TCP), and other nodes (UDP).
@@ -234,9 +234,10 @@ httpRoute:
 persistence:
   # If false, a pod loses its data when it is deleted. For tests only.
   enabled: true
-  # If empty, the cluster's default storage class.
+  # If empty, the cluster's default storage class. "-" means no class.
   storageClass: ""
   accessModes: [ReadWriteOnce]
+  # To change it later, see REFERENCE.md#enlarging-the-volumes.
   size: 8Gi
   annotations: {}
 # With Delete, a drain that the grace period cuts short may lose data.
@@ -314,7 +315,7 @@ podLabels: {}
 nodeSelector: {}
 # As in a pod, for nodes and Jobs.
 tolerations: []
-# As in a pod, for nodes.
+# As in a pod, for nodes. Without podAffinity or podAntiAffinity, the pods prefer different machines.
 affinity: {}
 # If empty, pods are spread across zones and machines on a best-effort basis.
 topologySpreadConstraints: []
@@ -325,7 +326,7 @@ priorityClassName: ""
 # zone lookup.
 serviceAccount:
   create: true
-  # If empty, the release's full name, or "default" if create is false.
+  # An existing account. If empty, the release's full name, or "default" if create is false.
   name: ""
   annotations: {}
 rbac:
@@ -336,7 +337,7 @@ rbac:
 # The PodDisruptionBudget.
 pdb:
   create: true
-  # Set only one of these two.
+  # minAvailable takes precedence. If both are blank, one pod may be unavailable.
   maxUnavailable: 1
   minAvailable: ""
   # AlwaysAllow lets a pod that is not ready be evicted at any time. If empty, Kubernetes uses IfHealthyBudget.
@@ -345,9 +346,10 @@ pdb:
 networkPolicy:
   # Accept peer traffic only from this release's pods.
   enabled: true
-  # Accept clients from anywhere. If false, only from pods with the label <full name>-client: "true".
+  # Accept clients from anywhere. If false, only from pods in the release's namespace that have the label
+  # <full name>-client: "true". Admit clients in other namespaces, and an ingress controller, with extraIngress.
   allowExternal: true
-  # Sources that may read metrics and health.
+  # Sources that may read metrics and health. The pod of helm test always may.
   managementFrom:
     - namespaceSelector: {}
   # Additional ingress rules.
@@ -379,7 +381,7 @@ metrics:
     labels:
       grafana_dashboard: "1"
 
-# Additional settings as environment variables, such as KADMOS_HTTP_REQUESTDEADLINE.
+# Additional settings as environment variables, such as KADMOS_HTTP_REQUESTDEADLINE. They override the chart's.
 extraEnvVars: []
 # The name of a ConfigMap with additional environment variables.
 extraEnvVarsCM: ""

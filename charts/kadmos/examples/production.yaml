@@ -32,7 +32,8 @@ affinity:
 pdb:
   unhealthyPodEvictionPolicy: AlwaysAllow
 
-# Clients need the label kadmos-client: "true".
+# Clients need the label kadmos-client: "true", and must be in the release's namespace. Admit other clients, and an
+# ingress controller, with networkPolicy.extraIngress.
 networkPolicy:
   allowExternal: false
 

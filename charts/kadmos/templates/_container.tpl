@@ -1,6 +1,6 @@
 {{/* The container of a node. */}}
 {{- define "kadmos.container" -}}
-image: {{ include "kadmos.image" . }}
+image: {{ include "kadmos.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   {{- toYaml .Values.containerSecurityContext | nindent 2 }}
@@ -13,14 +13,14 @@ ports:
   - { name: management, containerPort: {{ .Values.containerPorts.management }} }
   - { name: peer, containerPort: {{ .Values.containerPorts.peer }}, protocol: UDP }
 env:
-  {{- include "kadmos.environment" . | nindent 2 }}
+  {{- include "kadmos.variables" . | nindent 2 }}
 {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
 envFrom:
   {{- with .Values.extraEnvVarsCM }}
-  - configMapRef: { name: {{ . }} }
+  - configMapRef: { name: {{ quote . }} }
   {{- end }}
   {{- with .Values.extraEnvVarsSecret }}
-  - secretRef: { name: {{ . }} }
+  - secretRef: { name: {{ quote . }} }
   {{- end }}
 {{- end }}
 {{- range list "startup" "liveness" "readiness" }}
@@ -49,7 +49,7 @@ volumeMounts:
   {{- if .Values.auth.enabled }}
   - { name: tokens, mountPath: /etc/kadmos/tokens, readOnly: true }
   {{- end }}
-  {{- if .Values.tls.enabled }}
+  {{- if (.Values.tls).enabled }}
   - { name: tls, mountPath: /etc/kadmos/tls, readOnly: true }
   {{- end }}
   {{- if .Values.policies }}
@@ -76,6 +76,36 @@ volumeMounts:
 {{- end }}
 {{- end }}
 
+{{/*
+The node's settings and extraEnvVars, with each name once. A later variable replaces an earlier one, and can include
+its text as $(NAME), which is how Kubernetes treats a repeated name. A name that the running StatefulSet has twice stays
+repeated, because the patch that removes one entry would remove both.
+*/}}
+{{- define "kadmos.variables" -}}
+{{- $staysRepeated := dict -}}
+{{- if and .Release.IsUpgrade .Values.extraEnvVars -}}
+{{- $running := include "kadmos.lookup" (list . "apps/v1" "StatefulSet" (include "kadmos.fullname" .)) | fromJson -}}
+{{- range ((($running.spec).template).spec).containers -}}
+{{- range eq .name "kadmos" | ternary .env list -}}
+{{- $_ := set $staysRepeated .name (hasKey $staysRepeated .name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $variables := list -}}
+{{- range $variable := concat (include "kadmos.environment" . | fromYamlArray) (default list .Values.extraEnvVars) -}}
+{{- $others := list -}}
+{{- range $variables -}}
+{{- if or (ne .name $variable.name) (get $staysRepeated .name) -}}
+{{- $others = append $others . -}}
+{{- else if and (kindIs "string" .value) (kindIs "string" $variable.value) -}}
+{{- $variable = dict "name" .name "value" (replace (printf "$(%s)" .name) .value $variable.value) -}}
+{{- end -}}
+{{- end -}}
+{{- $variables = append $others $variable -}}
+{{- end -}}
+{{- toYaml $variables -}}
+{{- end }}
+
 {{/* The node's settings. */}}
 {{- define "kadmos.environment" -}}
 # A pod keeps its name and its volume when it is rescheduled.
@@ -86,10 +116,10 @@ volumeMounts:
   valueFrom: { fieldRef: { fieldPath: status.podIP } }
 - { name: KADMOS_PEER_PORT, value: {{ .Values.containerPorts.peer | quote }} }
 - { name: KADMOS_PEER_SEEDS, value: "{{ include "kadmos.fullname" . }}-headless:{{ .Values.containerPorts.peer }}" }
-- { name: KADMOS_CLUSTER_NAME, value: {{ .Values.cluster.name | quote }} }
+- { name: KADMOS_CLUSTER_NAME, value: {{ .Values.cluster.name | default "kadmos" | quote }} }
 - { name: KADMOS_CLUSTER_INITIALMEMBERS, value: {{ include "kadmos.initialMembers" . | quote }} }
-- { name: KADMOS_REPLICATION_FACTOR, value: {{ .Values.replication.factor | quote }} }
-- { name: KADMOS_REPLICATION_REPLACEAFTER, value: {{ .Values.replication.replaceAfter | quote }} }
+- { name: KADMOS_REPLICATION_FACTOR, value: {{ .Values.replication.factor | default 3 | quote }} }
+- { name: KADMOS_REPLICATION_REPLACEAFTER, value: {{ .Values.replication.replaceAfter | default "10m" | quote }} }
 {{- if not (include "kadmos.isOldImage" .) }}
 - { name: KADMOS_REPLICATION_PLACEMENT, value: {{ .Values.replication.placement | default "auto" | quote }} }
 {{- end }}
@@ -131,23 +161,20 @@ volumeMounts:
 {{- end }}
 {{- if .Values.scaleDownDetection.enabled }}
 - { name: KADMOS_KUBERNETES_SCALEDOWNDETECTION, value: "true" }
-- { name: KADMOS_KUBERNETES_DRAINTIMEOUT, value: {{ .Values.scaleDownDetection.drainTimeout | quote }} }
+- { name: KADMOS_KUBERNETES_DRAINTIMEOUT, value: {{ .Values.scaleDownDetection.drainTimeout | default "4m" | quote }} }
 {{- end }}
-{{- if .Values.tls.enabled }}
+{{- if (.Values.tls).enabled }}
 - { name: SERVER_SSL_BUNDLE, value: web }
-- { name: SERVER_SSL_CLIENTAUTH, value: {{ .Values.tls.clientAuth }} }
+- { name: SERVER_SSL_CLIENTAUTH, value: {{ .Values.tls.clientAuth | default "none" }} }
 - { name: SPRING_SSL_BUNDLE_PEM_WEB_RELOADONUPDATE, value: "true" }
 - { name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_CERTIFICATE, value: "file:/etc/kadmos/tls/tls.crt" }
 - { name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_PRIVATEKEY, value: "file:/etc/kadmos/tls/tls.key" }
-{{- if ne .Values.tls.clientAuth "none" }}
+{{- if has .Values.tls.clientAuth (list "want" "need") }}
 - { name: SPRING_SSL_BUNDLE_PEM_WEB_TRUSTSTORE_CERTIFICATE, value: "file:/etc/kadmos/tls/ca.crt" }
 {{- end }}
 {{- end }}
 {{- with .Values.javaOptions }}
 - { name: JAVA_TOOL_OPTIONS, value: {{ . | quote }} }
-{{- end }}
-{{- with .Values.extraEnvVars }}
-{{ toYaml . }}
 {{- end }}
 {{- end }}
 
@@ -173,19 +200,19 @@ volumeMounts:
 {{- end }}
 {{- if .Values.peer.encryption.enabled }}
 - name: peer
-  secret: { secretName: {{ include "kadmos.peerSecretName" . }}, defaultMode: 0440 }
+  secret: { secretName: {{ include "kadmos.peerSecretName" . | quote }}, defaultMode: 0440 }
 {{- end }}
 {{- if .Values.auth.enabled }}
 - name: tokens
-  secret: { secretName: {{ include "kadmos.tokensSecretName" . }}, defaultMode: 0440 }
+  secret: { secretName: {{ include "kadmos.tokensSecretName" . | quote }}, defaultMode: 0440 }
 {{- end }}
 {{- if .Values.policies }}
 - name: policies
   configMap: { name: {{ include "kadmos.fullname" . }}-policies }
 {{- end }}
-{{- if .Values.tls.enabled }}
+{{- if (.Values.tls).enabled }}
 - name: tls
-  secret: { secretName: {{ include "kadmos.tlsSecretName" . }}, defaultMode: 0440 }
+  secret: { secretName: {{ include "kadmos.tlsSecretName" . | quote }}, defaultMode: 0440 }
 {{- end }}
 {{- with .Values.extraVolumes }}
 {{ toYaml . }}

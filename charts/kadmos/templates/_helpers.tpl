@@ -1,6 +1,7 @@
 {{/* The base name of a release's objects. */}}
 {{- define "kadmos.fullname" -}}
-{{- $name := default .Chart.Name .Values.nameOverride -}}
+{{- /* Below a parent chart, the name is the alias of the dependency, which may have capitals. */ -}}
+{{- $name := default (lower .Chart.Name) .Values.nameOverride -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride | trunc 52 | trimSuffix "-" -}}
 {{- else if contains $name .Release.Name -}}
@@ -12,30 +13,35 @@
 
 {{/* The immutable labels that select pods. */}}
 {{- define "kadmos.selectorLabels" -}}
-app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride | trunc 63 }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride | trunc 63 | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{- define "kadmos.labels" -}}
-{{ include "kadmos.selectorLabels" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
-{{- with .Values.commonLabels }}
-{{ toYaml . }}
+{{/* A list of maps as one map, in YAML. A later map overrides an earlier one, also with empty text, and may be blank. */}}
+{{- define "kadmos.overlay" -}}
+{{- $result := dict -}}
+{{- range . -}}
+{{- range $key, $value := . -}}
+{{- $_ := set $result $key $value -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $result -}}
 {{- end }}
+
+{{/* The labels of every object. commonLabels override those that no selector matches. */}}
+{{- define "kadmos.labels" -}}
+{{- $own := dict "app.kubernetes.io/version" .Chart.AppVersion "app.kubernetes.io/managed-by" .Release.Service
+    "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_") -}}
+{{- include "kadmos.overlay" (list $own .Values.commonLabels (include "kadmos.selectorLabels" . | fromYaml)) -}}
 {{- end }}
 
 {{/* The metadata of an object: dict "root" $ with "suffix" "-peer" or "name" …, and optional labels and annotations. */}}
 {{- define "kadmos.metadata" -}}
-name: {{ .name | default (print (include "kadmos.fullname" .root) .suffix) }}
-namespace: {{ .root.Release.Namespace }}
+name: {{ .name | default (print (include "kadmos.fullname" .root) .suffix) | quote }}
+namespace: {{ .root.Release.Namespace | quote }}
 labels:
-  {{- include "kadmos.labels" .root | nindent 2 }}
-  {{- with .labels }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-{{- with merge (dict) (default dict .annotations) .root.Values.commonAnnotations }}
+  {{- include "kadmos.overlay" (list (include "kadmos.labels" .root | fromYaml) .labels) | nindent 2 }}
+{{- with merge (dict) (default dict .annotations) (default dict .root.Values.commonAnnotations) }}
 annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -54,23 +60,33 @@ annotations:
 
 {{- define "kadmos.image" -}}
 {{- with .Values.image -}}
-{{- $registry := default .registry $.Values.global.imageRegistry -}}
+{{- $registry := default .registry ($.Values.global).imageRegistry -}}
 {{- if $registry }}{{ $registry }}/{{ end }}{{ .repository }}
 {{- if .digest }}@{{ .digest }}{{ else }}:{{ include "kadmos.imageTag" $ }}{{ end }}
 {{- end -}}
 {{- end }}
 
+{{/* Charts that share the global value give a Secret as its name or as {name: …}, and a single name without a list. */}}
 {{- define "kadmos.imagePullSecrets" -}}
-{{- with concat .Values.global.imagePullSecrets .Values.image.pullSecrets | uniq }}
+{{- $secrets := list }}
+{{- range list (.Values.global).imagePullSecrets .Values.image.pullSecrets }}
+{{- range kindIs "slice" . | ternary . (list .) | compact }}
+{{- $secrets = append $secrets (kindIs "map" . | ternary . (dict "name" .)) }}
+{{- end }}
+{{- end }}
+{{- with uniq $secrets }}
 imagePullSecrets:
-  {{- range . }}
-  - name: {{ . }}
-  {{- end }}
+  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{/* The storage class of a claim. As in other charts, "-" means no class, for a volume that was created by hand. */}}
+{{- define "kadmos.storageClassName" -}}
+storageClassName: {{ eq . "-" | ternary "" . | quote }}
+{{- end }}
+
 {{- define "kadmos.serviceAccountName" -}}
-{{- default (ternary (include "kadmos.fullname" .) "default" .Values.serviceAccount.create) .Values.serviceAccount.name -}}
+{{- default (ternary (include "kadmos.fullname" .) "default" (not (empty .Values.serviceAccount.create))) .Values.serviceAccount.name -}}
 {{- end }}
 
 {{/* The names of the Secrets that pods read: existing or generated. */}}
@@ -83,7 +99,7 @@ imagePullSecrets:
 {{- end }}
 
 {{- define "kadmos.tlsSecretName" -}}
-{{- if (.Values.tls.certManager).enabled -}}
+{{- if ((.Values.tls).certManager).enabled -}}
 {{- default (printf "%s-tls" (include "kadmos.fullname" .)) .Values.tls.existingSecret -}}
 {{- else -}}
 {{- required "tls.existingSecret or tls.certManager.enabled must be set" .Values.tls.existingSecret -}}
@@ -146,7 +162,7 @@ sidecar.istio.io/nativeSidecar: "true"
 {{/* A probe: dict "root" $ "name" "readiness". All keys except enabled are passed to Kubernetes. */}}
 {{- define "kadmos.probe" -}}
 {{- $name := printf "%sProbe" .name -}}
-{{- $probe := get .root.Values $name -}}
+{{- $probe := get .root.Values $name | default dict -}}
 {{- $custom := get .root.Values (printf "custom%s" (title $name)) -}}
 {{- if $custom }}
 {{ $name }}:
@@ -156,7 +172,9 @@ sidecar.istio.io/nativeSidecar: "true"
   httpGet:
     path: /actuator/health/{{ .name }}
     port: management
-  {{- omit $probe "enabled" | toYaml | nindent 2 }}
+  {{- with omit $probe "enabled" }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
 {{- end }}
 {{- end }}
 

@@ -1,16 +1,22 @@
 {{/*
 The pod template of a Job: dict "root" $ "component" "backup" "containers" (list …), and optionally initContainers,
-volumes and serviceAccount. The pod lacks the name label, so that no Service or budget selects it.
+volumes, annotations and serviceAccount. The pod lacks the nodes' name label, so that no Service or budget selects it.
 */}}
 {{- define "kadmos.jobPod" -}}
 {{- $values := .root.Values -}}
 {{- $jobs := default dict $values.jobs -}}
 {{- $labels := dict "app.kubernetes.io/instance" .root.Release.Name "app.kubernetes.io/component" .component
     (printf "%s-client" (include "kadmos.fullname" .root)) "true" -}}
+{{- $labels = include "kadmos.overlay" (list $values.commonLabels $jobs.podLabels $labels) | fromYaml -}}
+{{- $nameLabel := "app.kubernetes.io/name" -}}
+{{- if eq (get $labels $nameLabel) (get (include "kadmos.selectorLabels" .root | fromYaml) $nameLabel) -}}
+{{- $labels = omit $labels $nameLabel -}}
+{{- end -}}
 metadata:
   labels:
-    {{- merge $labels (default dict $jobs.podLabels) $values.commonLabels | toYaml | nindent 4 }}
-  {{- with merge (dict) (default dict $jobs.podAnnotations) $values.commonAnnotations (include "kadmos.meshAnnotations" . | fromYaml) }}
+    {{- toYaml $labels | nindent 4 }}
+  {{- with merge (dict) (default dict .annotations) (default dict $jobs.podAnnotations) (default dict $values.commonAnnotations)
+      (include "kadmos.meshAnnotations" . | fromYaml) }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -49,7 +55,7 @@ spec:
 {{/* A container of a Job: dict "root" $ "command" (list …), and optionally env and mounts. */}}
 {{- define "kadmos.jobContainer" -}}
 name: kadmos
-image: {{ include "kadmos.image" .root }}
+image: {{ include "kadmos.image" .root | quote }}
 imagePullPolicy: {{ .root.Values.image.pullPolicy }}
 command: {{ toJson .command }}
 {{- with .env }}
@@ -69,13 +75,13 @@ volumeMounts: {{ prepend (default list .mounts) (dict "name" "tmp" "mountPath" "
 {{- define "kadmos.client" -}}
 {{- $values := .root.Values -}}
 {{- $jobs := default dict $values.jobs -}}
-{{- $scheme := ternary "https" "http" $values.tls.enabled -}}
+{{- $scheme := ternary "http" "https" (empty ($values.tls).enabled) -}}
 {{- $url := printf "%s://%s:%d" $scheme (include "kadmos.serviceHost" .root) (int $values.service.ports.http) -}}
 {{- $files := dict -}}
-{{- if and $values.tls.enabled (not $jobs.trustSystemCa) -}}
+{{- if and ($values.tls).enabled (not $jobs.trustSystemCa) -}}
 {{- $_ := set $files "KADMOS_CA_FILE" "ca.crt" -}}
 {{- end -}}
-{{- if and $values.tls.enabled (eq $values.tls.clientAuth "need") -}}
+{{- if and ($values.tls).enabled (eq $values.tls.clientAuth "need") -}}
 {{- $files = merge $files (dict "KADMOS_CERT_FILE" "tls.crt" "KADMOS_KEY_FILE" "tls.key") -}}
 {{- end -}}
 env:
@@ -115,10 +121,17 @@ which the certificate is valid.
 */}}
 {{- define "kadmos.statusClientChecksum" -}}
 {{- $hasToken := or (not .Values.auth.enabled) (not .Values.auth.existingSecret) (.Values.jobs).adminTokenSecret -}}
-{{- $hasName := or (not .Values.tls.enabled) (.Values.tls.certManager).enabled (.Values.jobs).url -}}
+{{- $hasName := or (not (.Values.tls).enabled) (.Values.tls.certManager).enabled (.Values.jobs).url -}}
 {{- if and $hasToken $hasName -}}
 {{- include "kadmos.client" (dict "root" . "tokenSecret" (include "kadmos.adminTokenSecretName" .)) | sha256sum -}}
 {{- end -}}
+{{- end }}
+
+{{/* The labels by which the NetworkPolicy and the cleanup Job select the pod of helm test. */}}
+{{- define "kadmos.testSelectorLabels" -}}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/component: test
+{{ include "kadmos.fullname" . }}-client: "true"
 {{- end }}
 
 {{/* The metadata of a hook: dict "root" $ "suffix" "-check" "events" "pre-upgrade" "weight" "0". */}}

@@ -85,7 +85,7 @@ metadata:
 spec:
   accessModes: {{ default (list "ReadWriteOnce") $persistence.accessModes | toJson }}
   {{- with $persistence.storageClass }}
-  storageClassName: {{ . }}
+  {{- include "kadmos.storageClassName" . | nindent 2 }}
   {{- end }}
   resources:
     requests:

@@ -1,4 +1,8 @@
-{{- range .Values.extraDeploy }}
+{{- range $index, $entry := .Values.extraDeploy }}
+{{- $manifest := tpl (kindIs "string" . | ternary . (toYaml .) | toString) $ }}
+{{- with (trim $manifest | fromYaml).Error }}
+{{- fail (printf "extraDeploy[%d] must be a manifest: %s" $index .) }}
+{{- end }}
 ---
-{{ tpl (kindIs "string" . | ternary . (toYaml .) | toString) $ }}
+{{ $manifest }}
 {{- end }}

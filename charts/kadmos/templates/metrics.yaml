@@ -1,4 +1,4 @@
-{{- with .Values.metrics.serviceMonitor }}
+{{- with (.Values.metrics).serviceMonitor }}
 {{- if .enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -12,11 +12,16 @@ spec:
   endpoints:
     - port: management
       path: /actuator/prometheus
-      interval: {{ .interval }}
-      scrapeTimeout: {{ .scrapeTimeout }}
+      {{- /* A blank value leaves the choice to Prometheus. */}}
+      {{- with .interval }}
+      interval: {{ . }}
+      {{- end }}
+      {{- with .scrapeTimeout }}
+      scrapeTimeout: {{ . }}
+      {{- end }}
 {{- end }}
 {{- end }}
-{{- with .Values.metrics.podMonitor }}
+{{- with (.Values.metrics).podMonitor }}
 {{- if .enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -34,7 +39,7 @@ spec:
       scrapeTimeout: {{ .scrapeTimeout | default "10s" }}
 {{- end }}
 {{- end }}
-{{- with .Values.metrics.prometheusRule }}
+{{- with (.Values.metrics).prometheusRule }}
 {{- if .enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -47,7 +52,7 @@ spec:
   {{- $.Files.Get "files/alerts.yml" | replace `cronjob="kadmos-backup"` $cronJob | replace "runbook_url: docs/" (printf "runbook_url: %s/" $base) | nindent 2 }}
 {{- end }}
 {{- end }}
-{{- with .Values.metrics.dashboards }}
+{{- with (.Values.metrics).dashboards }}
 {{- if .enabled }}
 ---
 apiVersion: v1

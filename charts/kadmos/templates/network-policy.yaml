@@ -29,6 +29,13 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
     {{- end }}
+    # helm test reads the readiness of a node.
+    - ports:
+        - { port: management, protocol: TCP }
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "kadmos.testSelectorLabels" . | nindent 14 }}
     # In Istio's ambient mode, the kubelet's probes come from this address.
     - ports:
         - { port: management, protocol: TCP }

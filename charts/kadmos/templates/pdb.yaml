@@ -5,10 +5,12 @@ kind: PodDisruptionBudget
 metadata:
   {{- include "kadmos.metadata" (dict "root" . "suffix" "") | nindent 2 }}
 spec:
-  {{- if ne (toString .Values.pdb.minAvailable) "" }}
+  {{- /* 0 is a value, and a budget with neither field would refuse every eviction. */}}
+  {{- $blank := list "" "<nil>" }}
+  {{- if not (has (toString .Values.pdb.minAvailable) $blank) }}
   minAvailable: {{ .Values.pdb.minAvailable }}
   {{- else }}
-  maxUnavailable: {{ .Values.pdb.maxUnavailable }}
+  maxUnavailable: {{ has (toString .Values.pdb.maxUnavailable) $blank | ternary 1 .Values.pdb.maxUnavailable }}
   {{- end }}
   {{- with .Values.pdb.unhealthyPodEvictionPolicy }}
   unhealthyPodEvictionPolicy: {{ . }}

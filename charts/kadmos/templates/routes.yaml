@@ -1,6 +1,6 @@
-{{- if .Values.ingress.enabled }}
-{{- $annotations := merge (dict) .Values.ingress.annotations }}
-{{- if .Values.tls.enabled }}
+{{- if (.Values.ingress).enabled }}
+{{- $annotations := merge (dict) (default dict .Values.ingress.annotations) }}
+{{- if (.Values.tls).enabled }}
 {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
 {{- end }}
 apiVersion: networking.k8s.io/v1
@@ -9,25 +9,25 @@ metadata:
   {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" $annotations) | nindent 2 }}
 spec:
   {{- with .Values.ingress.ingressClassName }}
-  ingressClassName: {{ . }}
+  ingressClassName: {{ quote . }}
   {{- end }}
   rules:
     - host: {{ .Values.ingress.hostname | quote }}
       http:
         paths:
-          - path: {{ .Values.ingress.path }}
-            pathType: {{ .Values.ingress.pathType }}
+          - path: {{ .Values.ingress.path | default "/" | quote }}
+            pathType: {{ .Values.ingress.pathType | default "Prefix" }}
             backend:
               service:
-                name: {{ include "kadmos.fullname" . }}
+                name: {{ include "kadmos.fullname" . | quote }}
                 port: { name: http }
   {{- with .Values.ingress.tlsSecret }}
   tls:
     - hosts: [{{ $.Values.ingress.hostname | quote }}]
-      secretName: {{ . }}
+      secretName: {{ quote . }}
   {{- end }}
 {{- end }}
-{{- if .Values.httpRoute.enabled }}
+{{- if (.Values.httpRoute).enabled }}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -42,10 +42,10 @@ spec:
   {{- end }}
   rules:
     - backendRefs:
-        - { name: {{ include "kadmos.fullname" . }}, port: {{ .Values.service.ports.http }} }
+        - { name: {{ include "kadmos.fullname" . | quote }}, port: {{ .Values.service.ports.http }} }
 {{- $policy := default dict .Values.httpRoute.backendTLSPolicy }}
 {{- $isServed := .Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/BackendTLSPolicy" }}
-{{- if and .Values.tls.enabled (include "kadmos.unlessFalse" $policy.enabled) (or $isServed $policy.validation) }}
+{{- if and (.Values.tls).enabled (include "kadmos.unlessFalse" $policy.enabled) (or $isServed $policy.validation) }}
 {{- $validation := merge (dict) (default dict $policy.validation) (dict "hostname" (include "kadmos.serviceHost" .)) }}
 {{- if not (or $validation.caCertificateRefs $validation.wellKnownCACertificates) }}
 {{- $_ := set $validation "caCertificateRefs" (list (dict "group" "" "kind" "Secret" "name" (include "kadmos.tlsSecretName" .))) }}
@@ -58,7 +58,7 @@ metadata:
   {{- include "kadmos.metadata" (dict "root" . "suffix" "-https") | nindent 2 }}
 spec:
   targetRefs:
-    - { group: "", kind: Service, name: {{ include "kadmos.fullname" . }}, sectionName: http }
+    - { group: "", kind: Service, name: {{ include "kadmos.fullname" . | quote }}, sectionName: http }
   validation:
     {{- toYaml $validation | nindent 4 }}
 {{- end }}

@@ -22,9 +22,10 @@ Helm's ownership metadata lets a later revision take the Secrets into its manife
 because Argo CD would report a Secret with that label as extraneous.
 */}}
 {{- $labels := omit (include "kadmos.labels" . | fromYaml) "app.kubernetes.io/instance" "app.kubernetes.io/version" "helm.sh/chart" }}
+{{- $_ := set $labels "app.kubernetes.io/managed-by" .Release.Service }}
 {{- $annotations := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false"
     "meta.helm.sh/release-name" .Release.Name "meta.helm.sh/release-namespace" .Release.Namespace }}
-{{- $_ := set $plan "metadata" (dict "labels" $labels "annotations" (merge $annotations .Values.commonAnnotations)) }}
+{{- $_ := set $plan "metadata" (dict "labels" $labels "annotations" (merge $annotations (default dict .Values.commonAnnotations))) }}
 {{- $hook := dict "root" . "suffix" "-init-hook" "events" "pre-install,pre-upgrade,pre-rollback" "weight" "1" }}
 # The generated Secrets are in no manifest, so that neither a rollback nor a new rendering can change them. This Job
 # creates those that are absent. Its account and permissions are deleted when it has succeeded.
@@ -78,5 +79,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ $name }}-init-hook
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}

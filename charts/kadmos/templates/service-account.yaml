@@ -18,7 +18,7 @@ rules:
   # A pod reads the replica count of its own StatefulSet.
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [{{ include "kadmos.fullname" . }}]
+    resourceNames: [{{ include "kadmos.fullname" . | quote }}]
     verbs: [get]
   {{- end }}
   {{- if include "kadmos.stopsSafely" . }}
@@ -46,9 +46,9 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ include "kadmos.fullname" . }}
+  name: {{ include "kadmos.fullname" . | quote }}
 subjects:
   - kind: ServiceAccount
-    name: {{ include "kadmos.serviceAccountName" . }}
-    namespace: {{ .Release.Namespace }}
+    name: {{ include "kadmos.serviceAccountName" . | quote }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}

@@ -1,5 +1,5 @@
-{{- $annotations := merge (dict) .Values.service.annotations }}
-{{- if .Values.tls.enabled }}
+{{- $annotations := merge (dict) (default dict .Values.service.annotations) }}
+{{- if (.Values.tls).enabled }}
 {{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/service.serversscheme" "https") }}
 {{- end }}
 # For clients: selects the ready pods.
@@ -15,7 +15,7 @@ spec:
     - name: http
       port: {{ .Values.service.ports.http }}
       targetPort: http
-      {{- if .Values.tls.enabled }}
+      {{- if (.Values.tls).enabled }}
       appProtocol: https
       {{- end }}
 ---
@@ -23,7 +23,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "kadmos.metadata" (dict "root" . "suffix" "-headless" "annotations" .Values.headlessService.annotations
+  {{- include "kadmos.metadata" (dict "root" . "suffix" "-headless" "annotations" (.Values.headlessService).annotations
       "labels" (dict "app.kubernetes.io/component" "headless")) | nindent 2 }}
 spec:
   clusterIP: None

@@ -10,9 +10,18 @@
 {{- with $identities }}
 {{- $_ := set $annotations "kadmos.io/identities-checksum" (sha256sum .) }}
 {{- end }}
-{{- $podAnnotations := merge (dict) .Values.podAnnotations .Values.commonAnnotations (include "kadmos.meshAnnotations" . | fromYaml) }}
+{{- $podAnnotations := merge (dict) (default dict .Values.podAnnotations) (default dict .Values.commonAnnotations)
+    (include "kadmos.meshAnnotations" . | fromYaml) }}
 {{- if .Values.scaleDownDetection.enabled }}
 {{- $podAnnotations = merge $podAnnotations (dict "kadmos.io/safe-stop" "true") }}
+{{- end }}
+{{- $selector := include "kadmos.selectorLabels" . | fromYaml }}
+{{- /* The scheduler ignores all spread constraints of a pod on a machine that lacks one of their labels, such as a zone. */}}
+{{- $affinity := deepCopy (default dict .Values.affinity) }}
+{{- if not (or (hasKey $affinity "podAntiAffinity") $affinity.podAffinity) }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
+{{- $_ := set $affinity "podAntiAffinity"
+    (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term))) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -46,21 +55,18 @@ spec:
         {{- end }}
       spec:
         accessModes:
-          {{- toYaml .Values.persistence.accessModes | nindent 10 }}
+          {{- .Values.persistence.accessModes | default (list "ReadWriteOnce") | toYaml | nindent 10 }}
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        {{- include "kadmos.storageClassName" . | nindent 8 }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.size }}
+            storage: {{ required "persistence.size must not be blank" .Values.persistence.size }}
   {{- end }}
   template:
     metadata:
       labels:
-        {{- include "kadmos.selectorLabels" . | nindent 8 }}
-        {{- with merge (dict) .Values.podLabels .Values.commonLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "kadmos.overlay" (list .Values.commonLabels .Values.podLabels $selector) | nindent 8 }}
       {{- with $podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -69,7 +75,7 @@ spec:
       {{- with include "kadmos.imagePullSecrets" . }}
       {{- trim . | nindent 6 }}
       {{- end }}
-      serviceAccountName: {{ include "kadmos.serviceAccountName" . }}
+      serviceAccountName: {{ include "kadmos.serviceAccountName" . | quote }}
       automountServiceAccountToken: {{ or .Values.scaleDownDetection.enabled (eq (include "kadmos.zoneSource" .) "endpointSlice") (contains "kubernetes: true" $identities) }}
       # Service link variables could be mistaken for settings.
       enableServiceLinks: false
@@ -77,7 +83,7 @@ spec:
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      priorityClassName: {{ quote . }}
       {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
@@ -87,10 +93,8 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.affinity }}
       affinity:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- toYaml $affinity | nindent 8 }}
       topologySpreadConstraints:
         {{- if .Values.topologySpreadConstraints }}
         {{- toYaml .Values.topologySpreadConstraints | nindent 8 }}

@@ -11,9 +11,7 @@ spec:
   manualSelector: true
   selector:
     matchLabels:
-      app.kubernetes.io/instance: {{ .Release.Name | quote }}
-      app.kubernetes.io/component: test
-      {{ include "kadmos.fullname" . }}-client: "true"
+      {{- include "kadmos.testSelectorLabels" . | nindent 6 }}
   template:
     {{- $container := include "kadmos.jobContainer" (dict "root" . "command" (list "true")) | fromYaml }}
     {{- include "kadmos.jobPod" (dict "root" . "component" "test" "containers" (list $container)) | nindent 4 }}

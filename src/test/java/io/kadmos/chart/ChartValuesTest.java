@@ -69,6 +69,9 @@ final class ChartValuesTest {
         Map<String, Object> schema = new Yaml()
                 .load(Files.readString(RenderedChart.CHART.resolve("values.schema.json")));
         Map<String, Object> values = new Yaml().load(Files.readString(RenderedChart.CHART.resolve("values.yaml")));
+        assertThat(values).as("a default for the condition would override the tags of a parent chart")
+                .doesNotContainKey("enabled");
+        values.put("enabled", true);
         assertThat(properties(schema).keySet()).isEqualTo(values.keySet());
         assertThat(schema).containsEntry("additionalProperties", false);
     }

@@ -36,7 +36,7 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
     static final String NAMESPACE = "prod";
 
     private static final Path VALUES = Path.of("src", "test", "resources", "chart");
-    private static final Set<String> CUSTOM_KINDS = Set.of("ServiceMonitor", "PrometheusRule", "HTTPRoute",
+    static final Set<String> CUSTOM_KINDS = Set.of("ServiceMonitor", "PrometheusRule", "HTTPRoute",
             "PodMonitor", "Certificate", "BackendTLSPolicy");
     private static final Pattern BETWEEN_DOCUMENTS = Pattern.compile("(?m)^---$");
 
@@ -70,10 +70,14 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
 
     /** Renders the defaults from a copy of the chart in which the {@code helm test} pod is an ordinary pod. */
     static RenderedChart withTestPod(Path copy) throws IOException {
+        copyWithTestPod(copy);
+        return render(command(copy));
+    }
+
+    static void copyWithTestPod(Path copy) throws IOException {
         copyTo(copy);
         Path test = copy.resolve("templates").resolve("tests").resolve("smoke.yaml");
-        Files.writeString(test, Files.readString(test).replaceAll("(?m)^ +helm.sh/hook: test$", ""));
-        return render(command(copy));
+        Files.writeString(test, Files.readString(test).replace("\"helm.sh/hook\"", "\"events\""));
     }
 
     /** Renders a copy of the chart in which the hooks are ordinary objects. The library omits hooks. */

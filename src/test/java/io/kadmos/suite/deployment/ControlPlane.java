@@ -110,7 +110,18 @@ final class ControlPlane implements AutoCloseable {
     Tool.Result run(String program, String namespace, List<String> arguments) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of("--kubeconfig=" + kubeconfig(), "--namespace=" + namespace));
         all.addAll(arguments);
-        Process process = process(program, all).start();
+        return complete(process(program, all));
+    }
+
+    /** Runs shell commands in which {@code helm} and {@code kubectl} use a namespace of this cluster. */
+    Tool.Result runScript(String helm, String namespace, String commands) throws IOException, InterruptedException {
+        String function = "%s() { '%s' --kubeconfig='" + kubeconfig() + "' --namespace=" + namespace + " \"$@\"; }; ";
+        return complete(process("bash", List.of("-ec", function.formatted("helm", Tool.named(helm).path())
+                + function.formatted("kubectl", Tool.named("kubectl").path()) + commands)));
+    }
+
+    private static Tool.Result complete(ProcessBuilder builder) throws IOException, InterruptedException {
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Tool.Result(process.waitFor(), output);
     }
