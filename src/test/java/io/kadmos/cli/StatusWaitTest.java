@@ -25,8 +25,33 @@ final class StatusWaitTest {
     private static final String DONE = "Every key is fully replicated.";
     private static final State REPLICATED = new State(0, true, "active active active");
 
-    /** @param nodes the state of each node, separated by spaces */
-    private record State(int underReplicated, boolean isSettled, String nodes) {}
+    /**
+     * @param nodes the state of each node, separated by spaces
+     * @param other the name of each node in the list; the server itself is "a"
+     */
+    private record State(int underReplicated, boolean isSettled, String nodes, boolean isCatchingUp, String other) {
+
+        State(int underReplicated, boolean isSettled, String nodes) {
+            this(underReplicated, isSettled, nodes, false, "a");
+        }
+    }
+
+    @Test
+    void exitsWith4WhileANodeFetchesTheWritesThatItHasMissed() throws IOException {
+        Invocation status = status(List.of(new State(0, true, "active active active", true, "a")), "--wait=0");
+
+        assertThat(status.exitCode()).isEqualTo(Failure.CONDITION_FAILED);
+        assertThat(status.err()).contains("a is fetching the writes that it has missed");
+    }
+
+    @Test
+    void waitsLongEnoughToNoticeTheDeathOfANodeThatItCannotAsk() throws IOException {
+        State unnoticed = new State(0, true, "active active active", false, "b");
+        Invocation status = status(List.of(unnoticed, new State(8, true, "active active suspect")), "--wait=2");
+
+        assertThat(status.exitCode()).isEqualTo(Failure.CONDITION_FAILED);
+        assertThat(status(List.of(unnoticed), "--wait=0").err()).contains("no URL reaches b");
+    }
 
     @Test
     void waitsUntilTheCopiesAreRebuilt() throws IOException {
@@ -76,12 +101,13 @@ final class StatusWaitTest {
             switch (exchange.getRequestURI().getPath()) {
                 case "/cluster" -> respond(exchange, 200, """
                         {"cluster": {"name": "test"}, "self": {"name": "a"}, "replicationFactor": 3, "settled": %b,
-                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0}}
-                        """.formatted(state.isSettled(), state.underReplicated()));
+                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0}, "catchingUp": %b}
+                        """.formatted(state.isSettled(), state.underReplicated(), state.isCatchingUp()));
                 case "/cluster/nodes" -> {
                     polls.incrementAndGet();
                     respond(exchange, 200, Stream.of(state.nodes().split(" ", -1))
-                            .map("{\"id\": \"a\", \"name\": \"a\", \"state\": \"%s\", \"slots\": 8}"::formatted)
+                            .map(each -> "{\"id\": \"a\", \"name\": \"%s\", \"state\": \"%s\", \"slots\": 8}"
+                                    .formatted(state.other(), each))
                             .collect(Collectors.joining(",", "{\"nodes\": [", "]}")));
                 }
                 default -> respond(exchange, 404, "{}");

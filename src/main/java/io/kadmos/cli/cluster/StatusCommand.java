@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,9 +28,6 @@ import io.kadmos.format.Json;
         "%nExamples:", "  kadmos status --url http://host-0:8080", "  kadmos status --wait 3600"})
 public final class StatusCommand implements Action {
 
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
-
     @Option(names = "--wait", paramLabel = "SECONDS", description = "First wait at most this long until every key has"
             + " all its copies and no data is moving. With 0, check that once.")
     @Nullable Integer waitSeconds;
@@ -45,43 +41,24 @@ public final class StatusCommand implements Action {
             throw Failure.usage("--wait must be at least 0 seconds, not " + waitSeconds);
         }
         Nodes nodes = options.connect(terminal);
-        ClusterState state = waitSeconds == null
-                ? ClusterState.read(nodes)
-                : awaitReplication(nodes, Duration.ofSeconds(waitSeconds), terminal);
-        boolean isHealthy = report(nodes, state, terminal);
-        if (waitSeconds != null) {
-            Optional<String> gap = new Diagnosis(state).replicationGap();
-            if (gap.isPresent()) {
-                throw new Failure(Failure.CONDITION_FAILED,
-                        "the cluster is not fully replicated after " + waitSeconds + " seconds: " + gap.get());
-            }
+        ReplicationWait wait = waitSeconds == null
+                ? null
+                : ReplicationWait.await(nodes, Duration.ofSeconds(waitSeconds), terminal);
+        boolean isHealthy = report(nodes, wait == null ? ClusterState.read(nodes) : wait.state(), terminal);
+        if (wait != null && wait.gap().isPresent()) {
+            throw new Failure(Failure.CONDITION_FAILED,
+                    "the cluster is not fully replicated after " + waitSeconds + " seconds: " + wait.gap().get());
         }
         if (!isHealthy) {
             throw new Failure("the cluster is unhealthy");
         }
-        if (waitSeconds != null && !options.isJson) {
-            terminal.print("");
-            terminal.print("Every key is fully replicated.");
+        if (wait != null && !wait.unasked().isEmpty()) {
+            terminal.report("Warning: no URL reaches " + String.join(", ", wait.unasked()) + ". If such a node has just"
+                    + " returned, it may still lack writes; run this command with its URL too.");
         }
-    }
-
-    /** Returns the first state that is fully replicated, or the state at the end of the time limit. */
-    private static ClusterState awaitReplication(Nodes nodes, Duration limit, Terminal terminal) {
-        long nextReport = System.nanoTime();
-        long deadline = nextReport + limit.toNanos();
-        // The node at the URL may be the one that has just been started.
-        Nodes client = limit.isZero() ? nodes : nodes.retryingRefusals();
-        while (true) {
-            ClusterState state = ClusterState.read(client);
-            Optional<String> gap = new Diagnosis(state).replicationGap();
-            if (gap.isEmpty() || System.nanoTime() - deadline >= 0) {
-                return state;
-            }
-            if (System.nanoTime() - nextReport >= 0) {
-                terminal.report("Waiting: " + gap.get());
-                nextReport = System.nanoTime() + REPORT_INTERVAL.toNanos();
-            }
-            Nodes.pause(POLL_INTERVAL);
+        if (wait != null && !options.isJson) {
+            terminal.print("");
+            terminal.print(wait.unasked().isEmpty() ? "Every key is fully replicated." : "Every slot has its replicas.");
         }
     }
 

@@ -60,10 +60,11 @@ public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, 
     public record Slots(int total, int active, int moving, int underReplicated, int withoutQuorum) {}
 
     /**
-     * State transfers caused by reconfigurations.
+     * State transfers caused by reconfigurations, and the repair after an absence.
      *
      * @param incoming from other nodes to this node
      * @param outgoing from this node to other nodes
+     * @param isCatchingUp whether this node may still lack writes from while it was down or cut off (protocol.md R16)
      */
-    public record Transfers(TransferStatus incoming, TransferStatus outgoing) {}
+    public record Transfers(TransferStatus incoming, TransferStatus outgoing, boolean isCatchingUp) {}
 }

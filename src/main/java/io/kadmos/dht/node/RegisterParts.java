@@ -169,6 +169,10 @@ final class RegisterParts {
         repair.entered(peer.id(), peer.state());
     }
 
+    boolean isCatchingUp() {
+        return repair.isCatchingUp();
+    }
+
     /** The gateway of this node. */
     RegisterClient client() {
         return client;

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.kadmos.dht.id.Contact;
@@ -53,7 +54,8 @@ final class StatusReport {
     private final Watches watches;
 
     /** Monitors of conditions that the other parts of the node do not track. */
-    record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk, FeatureGate features, StorageReports storage) {}
+    record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk, FeatureGate features, StorageReports storage,
+            BooleanSupplier isCatchingUp) {}
 
     StatusReport(LocalNode self, BootstrapPlan plan, Membership membership, SlotParts parts, Rpc rpc,
             Watches watches) {
@@ -80,7 +82,8 @@ final class StatusReport {
         }
         return new NodeStatus(self.clusterName(), membership.bootstrapRecord().map(BootstrapRecord::clusterId), self(),
                 nodes(slotsByNode), replicationFactor(), slots(),
-                new NodeStatus.Transfers(parts.incoming(), parts.outgoing()), features(), parts.placement().status());
+                new NodeStatus.Transfers(parts.incoming(), parts.outgoing(), watches.isCatchingUp().getAsBoolean()),
+                features(), parts.placement().status());
     }
 
     private List<NodeStatus.FeatureState> features() {

@@ -14,10 +14,12 @@ import io.kadmos.dht.status.TransferStatus;
  *
  * @param nodes the number of nodes, excluding those that have left and unreachable ones without slots
  * @param settled whether this node knows of no reconfiguration or state transfer that is in progress or due
+ * @param catchingUp whether this node may still lack writes from while it was down or cut off
  * @param brokenLinks the names of each pair of live nodes that cannot reach each other
  */
-public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, Slots slots,
-        Transfers transfers, List<Feature> features, BalanceView placement, List<List<String>> brokenLinks) {
+public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, boolean catchingUp,
+        Slots slots, Transfers transfers, List<Feature> features, BalanceView placement,
+        List<List<String>> brokenLinks) {
 
     record Feature(String name, boolean on, List<String> waitingFor) {}
 
@@ -36,7 +38,7 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
         return new ClusterView(new Cluster(status.clusterName(), status.clusterId().map(Id::hex).orElse(null)),
                 new Self(self.name(), self.id().hex(), self.endpoint().toString(), word(self.state())),
                 (int) status.nodes().stream().filter(ClusterView::belongs).count(), status.replicationFactor(),
-                isSettled(status),
+                isSettled(status), status.transfers().isCatchingUp(),
                 new Slots(slots.total(), slots.active(), slots.moving(), slots.underReplicated(),
                         slots.withoutQuorum()),
                 new Transfers(status.transfers().incoming(), status.transfers().outgoing()),

@@ -54,6 +54,8 @@ public final class Repair {
     private final Queue<Member> waiting = new ArrayDeque<>();
     /** Never iterated. */
     private final Set<Member> beingCompared = new HashSet<>();
+    /** The members that may have writes from while this node was down or cut off from them. Never iterated. */
+    private final Set<Member> notYetCompared = new HashSet<>();
 
     /**
      * A repair that pauses before each comparison for {@code interval} divided by the number of members that are still
@@ -73,6 +75,16 @@ public final class Repair {
 
     /** Starts comparing, until the loop stops. */
     public void start() {
+        notYetCompared.addAll(neighbours().keySet());
+        scheduleNext();
+    }
+
+    /** Whether this replica has yet to finish a comparison with a member since its start, or since they lost contact. */
+    public boolean isCatchingUp() {
+        return !notYetCompared.isEmpty() && neighbours().keySet().stream().anyMatch(notYetCompared::contains);
+    }
+
+    private void scheduleNext() {
         Duration pause = interval.dividedBy(Math.max(1, waiting.size()));
         loop.schedule(pause.dividedBy(2).plusMillis(random.nextLong(pause.toMillis() + 1)), this::next);
     }
@@ -84,6 +96,8 @@ public final class Repair {
     public void entered(Id node, NodeState state) {
         if (state == NodeState.ACTIVE) {
             neighbours().keySet().stream().filter(member -> member.node().equals(node)).forEach(this::compare);
+        } else if (state == NodeState.SUSPECT) {
+            neighbours().keySet().stream().filter(member -> member.node().equals(node)).forEach(notYetCompared::add);
         }
     }
 
@@ -95,7 +109,7 @@ public final class Repair {
         if (member != null) {
             compare(member);
         }
-        start();
+        scheduleNext();
     }
 
     /** The other members of the slots that this node serves, each with the slots that it shares with this node. */
@@ -126,6 +140,9 @@ public final class Repair {
     private void compare(Member member, List<SlotEpoch> shared) {
         if (shared.isEmpty()) {
             beingCompared.remove(member);
+            if (members.isLikelyToRespond(member)) { // or its last pulls were skipped
+                notYetCompared.remove(member);
+            }
             return;
         }
         List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_REQUEST, shared.size()));

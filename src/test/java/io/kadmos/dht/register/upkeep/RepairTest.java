@@ -50,6 +50,22 @@ class RepairTest {
     }
 
     @Test
+    void aReplicaIsCatchingUpUntilItHasComparedWithEachMemberAfterItsStartOrALostContact() {
+        trio.third.hold(KEY, trio.value(1));
+        repair.start();
+        secondEnters(NodeState.ACTIVE);
+        assertThat(repair.isCatchingUp()).isTrue();
+        trio.pass(INTERVAL.multipliedBy(3));
+        assertThat(node.held(KEY)).isPresent();
+        assertThat(repair.isCatchingUp()).isFalse();
+
+        secondEnters(NodeState.SUSPECT);
+        assertThat(repair.isCatchingUp()).isTrue();
+        secondEnters(NodeState.ACTIVE);
+        assertThat(repair.isCatchingUp()).isFalse();
+    }
+
+    @Test
     void equalReplicasExchangeOnlyDigests() {
         trio.allHold(KEY, trio.value(1));
         secondEnters(NodeState.ACTIVE);
