@@ -40,7 +40,7 @@ final class GeneratedValuesTest {
     /** A boolean, null, and syntax. Quotes that protect the first two protect a number as well. */
     private static final List<String> TEXTS = List.of("on", "null", "-", "/a: #b");
 
-    private enum Position {
+    enum Position {
         ALONE, BELOW_A_PARENT
     }
 
