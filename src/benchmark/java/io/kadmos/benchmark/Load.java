@@ -29,6 +29,7 @@ import org.HdrHistogram.Histogram;
 final class Load {
 
     private static final int FILLING_CLIENTS = 6;
+    private static final int FILLING_CLIENTS_WITHOUT_BATCHES = 96;
     private static final int FILLING_ATTEMPTS = 10;
     private static final int DIGITS = 3;
     /** Thousands of platform threads would take a third of the machine from the nodes. */
@@ -98,10 +99,11 @@ final class Load {
 
     /** Writes every key once, so that no read misses. */
     void fill() throws InterruptedException {
-        sideBySide(FILLING_CLIENTS, client -> () -> {
+        int clients = options.store().isKadmos() ? FILLING_CLIENTS : FILLING_CLIENTS_WITHOUT_BATCHES;
+        sideBySide(clients, client -> () -> {
             try (Session session = new Session(Work.BATCH, client, ports, options)) {
                 int size = Session.OPERATIONS_OF_A_BATCH;
-                for (int from = client * size; from < options.keys(); from += FILLING_CLIENTS * size) {
+                for (int from = client * size; from < options.keys(); from += clients * size) {
                     fill(session, IntStream.range(from, Math.min(from + size, options.keys())).toArray());
                 }
             }
