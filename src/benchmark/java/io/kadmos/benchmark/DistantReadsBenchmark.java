@@ -20,7 +20,10 @@ public final class DistantReadsBenchmark {
 
     private DistantReadsBenchmark() {}
 
-    /** Takes {@code store}, {@code keys}, {@code value-bytes}, {@code warm-up} and {@code seconds} of {@link LoadOptions}. */
+    /**
+     * Takes {@code store}, {@code keys}, {@code value-bytes}, {@code warm-up} and {@code seconds} of {@link
+     * LoadOptions}.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         for (LoadOptions options : LoadOptions.parse(arguments)) {
             try (Nodes nodes = Setup.start(options); Network network = new Network(nodes.peerPorts())) {

@@ -109,7 +109,8 @@ public final class LoadBenchmark {
                 + " | CPU µs/request | of it "
                 + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
                         .collect(Collectors.joining(" / "))
-                + " | without the JIT | of it the busiest node |\n|---|---|---:|---:|---:|---:|---:|---:|---|---:|---:|");
+                + " | without the JIT | of it the busiest node |\n"
+                + "|---|---|---:|---:|---:|---:|---:|---:|---|---:|---:|");
     }
 
     /** A cluster of one store, with its measurements. */

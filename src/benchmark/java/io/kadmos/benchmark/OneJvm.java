@@ -27,12 +27,11 @@ public final class OneJvm {
     static List<String> command(List<List<String>> ofNodes) {
         List<String> first = ofNodes.getFirst();
         int jar = first.indexOf("-jar");
-        String ownClasses = Path.of(URI.create(OneJvm.class.getProtectionDomain().getCodeSource().getLocation()
-                .toString())).toString();
+        URI ownClasses = URI.create(OneJvm.class.getProtectionDomain().getCodeSource().getLocation().toString());
         List<String> command = new ArrayList<>(first.subList(0, jar));
         command.addAll(List.of("-Xmx" + HEAP_MEBIBYTES * ofNodes.size() + "m", "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow", "-cp", first.get(jar + 1) + File.pathSeparator + ownClasses,
-                OneJvm.class.getName()));
+                "--sun-misc-unsafe-memory-access=allow", "-cp",
+                first.get(jar + 1) + File.pathSeparator + Path.of(ownClasses), OneJvm.class.getName()));
         for (List<String> node : ofNodes) {
             command.addAll(node.subList(jar + 2, node.size()));
             command.addAll(List.of("--kadmos.limits.heap-share=" + PERCENT / ofNodes.size() + "%", NEXT_NODE));

@@ -59,13 +59,17 @@ public final class EarlierAttempts {
         store.rememberUnchanged(lastWriteOf(requester, folders, idempotencyKey));
     }
 
-    /** The idempotency key of the write that clears the destination's marker. Like an operation ID, it never changes. */
+    /**
+     * The idempotency key of the write that clears the destination's marker. Like an operation ID, it never changes.
+     */
     static Optional<String> keyOfLastMarker(Transfer folders, Optional<String> idempotencyKey) {
-        return idempotencyKey.map(given -> given + (folders.isMove() ? " MOVE " : " COPY ") + folders.source().id().hex());
+        return idempotencyKey
+                .map(given -> given + (folders.isMove() ? " MOVE " : " COPY ") + folders.source().id().hex());
     }
 
     private static ClientWrite lastWriteOf(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
-        return write(requester, folders.destination(), ClientWrite.Kind.MARKER, keyOfLastMarker(folders, idempotencyKey));
+        return write(requester, folders.destination(), ClientWrite.Kind.MARKER,
+                keyOfLastMarker(folders, idempotencyKey));
     }
 
     private Optional<Written> ofLastWrite(Action action, ClientWrite write) {

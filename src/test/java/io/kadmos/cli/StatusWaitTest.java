@@ -101,7 +101,8 @@ final class StatusWaitTest {
             switch (exchange.getRequestURI().getPath()) {
                 case "/cluster" -> respond(exchange, 200, """
                         {"cluster": {"name": "test"}, "self": {"name": "a"}, "replicationFactor": 3, "settled": %b,
-                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0}, "catchingUp": %b}
+                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0},
+                         "catchingUp": %b}
                         """.formatted(state.isSettled(), state.underReplicated(), state.isCatchingUp()));
                 case "/cluster/nodes" -> {
                     polls.incrementAndGet();

@@ -65,9 +65,10 @@ final class ThreeNodesIT {
         List<Integer> ports = NAMES.stream().map(_ -> FreePorts.draw()).toList();
         String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         for (int i = 0; i < NAMES.size(); i++) {
-            nodes.add(RunningGateway.begin(Stream.concat(Stream.of(settings), Stream.of("--kadmos.node.name=" + NAMES.get(i), "--kadmos.peer.port=" + ports.get(i),
+            Stream<String> own = Stream.of("--kadmos.node.name=" + NAMES.get(i), "--kadmos.peer.port=" + ports.get(i),
                     "--kadmos.peer.seeds=" + seeds, "--kadmos.cluster.initial-members=" + String.join(",", NAMES),
-                    "--kadmos.cluster.secret=correct horse battery staple")).toArray(String[]::new)));
+                    "--kadmos.cluster.secret=correct horse battery staple");
+            nodes.add(RunningGateway.begin(Stream.concat(own, Stream.of(settings)).toArray(String[]::new)));
         }
         for (RunningGateway node : nodes) {
             await().atMost(Duration.ofSeconds(60))

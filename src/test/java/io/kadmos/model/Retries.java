@@ -54,7 +54,10 @@ final class Retries {
                 "a retry is applied at most once", exchange);
     }
 
-    /** Checks a request against the success of an earlier attempt that did not overlap it, and returns whether it had one. */
+    /**
+     * Checks a request against the success of an earlier attempt that did not overlap it, and returns whether it had
+     * one.
+     */
     boolean checkRepetition(Exchange exchange) {
         Request request = exchange.request;
         Exchange first = succeeded.get(request);

@@ -58,7 +58,9 @@ public final class StatusCommand implements Action {
         }
         if (wait != null && !options.isJson) {
             terminal.print("");
-            terminal.print(wait.unasked().isEmpty() ? "Every key is fully replicated." : "Every slot has its replicas.");
+            terminal.print(wait.unasked().isEmpty()
+                    ? "Every key is fully replicated."
+                    : "Every slot has its replicas.");
         }
     }
 

@@ -1,8 +1,8 @@
 package io.kadmos.dht.rpc;
 
 /**
- * The lowest round trip to one peer in the current and the previous period. Unlike the smoothed round trip, it shows the
- * distance without the queues of an overload, and it still follows a longer route. Event loop only.
+ * The lowest round trip to one peer in the current and the previous period. Unlike the smoothed round trip, it shows
+ * the distance without the queues of an overload, and it still follows a longer route. Event loop only.
  */
 final class LowestRoundTrip {
 

@@ -17,8 +17,8 @@ import io.kadmos.dht.status.TransferStatus;
  * @param catchingUp whether this node may still lack writes from while it was down or cut off
  * @param brokenLinks the names of each pair of live nodes that cannot reach each other
  */
-public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, boolean catchingUp,
-        Slots slots, Transfers transfers, List<Feature> features, BalanceView placement,
+public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled,
+        boolean catchingUp, Slots slots, Transfers transfers, List<Feature> features, BalanceView placement,
         List<List<String>> brokenLinks) {
 
     record Feature(String name, boolean on, List<String> waitingFor) {}

@@ -44,9 +44,8 @@ import io.kadmos.service.limits.Reserved;
 /** {@code /kv/}: passes each request to its handler, and handles the reads of one key. */
 @Component
 record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes, Locks locks, Listings listings,
-        Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies, EarlierAttempts attempts)
-        implements
-            FrontEnd {
+        Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies,
+        EarlierAttempts attempts) implements FrontEnd {
 
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, COPY,"
             + " MOVE, OPTIONS";

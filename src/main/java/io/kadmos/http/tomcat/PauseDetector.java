@@ -7,9 +7,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which requests their clients may have abandoned because this process was frozen. After a thaw, the node finds
- * requests in its sockets and threads that have long succeeded through another node, and whose idempotency keys may have
- * expired. A proxy or a paused machine can hide that the client has gone, so only the clocks tell. A stopped process
- * sees a gap on both clocks, and a paused machine may see it only on the wall clock.
+ * requests in its sockets and threads that have long succeeded through another node, and whose idempotency keys may
+ * have expired. A proxy or a paused machine can hide that the client has gone, so only the clocks tell. A stopped
+ * process sees a gap on both clocks, and a paused machine may see it only on the wall clock.
  *
  * <p>
  * A request counts as abandoned if it arrived before the end of the refusal that follows the latest pause. One thread

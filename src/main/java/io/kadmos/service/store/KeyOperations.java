@@ -98,8 +98,8 @@ public final class KeyOperations {
 
     /**
      * Remembers that a write with an idempotency key has succeeded without changing its key, whose write history
-     * therefore cannot show it. The record is the tombstone of an internal key: it causes no event, fits on a full disk,
-     * and is kept as long as any idempotency record (protocol.md G7).
+     * therefore cannot show it. The record is the tombstone of an internal key: it causes no event, fits on a full
+     * disk, and is kept as long as any idempotency record (protocol.md G7).
      *
      * @throws Problem if the record may not have been stored
      */

@@ -93,7 +93,8 @@ final class ThawedNodeIT {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         sockets.add(socket);
         socket.setSoTimeout((int) TIMEOUT.toMillis());
-        write(socket, head + "\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n" + start);
+        write(socket,
+                head + "\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n" + start);
         return socket;
     }
 

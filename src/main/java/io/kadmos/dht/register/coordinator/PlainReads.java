@@ -89,8 +89,8 @@ final class PlainReads {
 
     /**
      * Distance alone adds little wait. Queues and competing writes add all the time by which they have delayed the
-     * oldest run so far, so that more reads share a run as soon as the replicas need it. A run that is stuck must not use
-     * up the time of the reads behind it.
+     * oldest run so far, so that more reads share a run as soon as the replicas need it. A run that is stuck must not
+     * use up the time of the reads behind it.
      */
     private Duration waitFor(Key key, Line line, Deadline deadline) {
         Duration distance = gateway.distanceToQuorum(key);
@@ -119,7 +119,9 @@ final class PlainReads {
      * readers beyond that size therefore get runs of their own, which wait for permits like unshared reads.
      */
     private void deliver(Key key, List<Reader> readers, Observation seen) {
-        int bytes = seen instanceof Observation.Seen(var held) && held.body() != null ? held.body().value().length() : 0;
+        int bytes = seen instanceof Observation.Seen(var held) && held.body() != null
+                ? held.body().value().length()
+                : 0;
         int served = Math.max(1, Body.MAX_VALUE_BYTES / Math.max(1, bytes));
         readers.stream().limit(served).forEach(reader -> reader.end(seen));
         readers.stream().skip(served).gather(Gatherers.windowFixed(served)).forEach(rest -> runShared(key, rest));

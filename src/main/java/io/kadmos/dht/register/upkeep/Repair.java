@@ -79,7 +79,9 @@ public final class Repair {
         scheduleNext();
     }
 
-    /** Whether this replica has yet to finish a comparison with a member since its start, or since they lost contact. */
+    /**
+     * Whether this replica has yet to finish a comparison with a member since its start, or since they lost contact.
+     */
     public boolean isCatchingUp() {
         return !notYetCompared.isEmpty() && neighbours().keySet().stream().anyMatch(notYetCompared::contains);
     }
