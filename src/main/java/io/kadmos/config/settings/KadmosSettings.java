@@ -387,7 +387,8 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        on each node by only a few milliseconds.
      * @param maxFollowers Maximum number of change streams (GET /kv/...?follow). Each stream keeps its request buffers,
      *        so a small heap or open file limit allows fewer. Streams do not count towards
-     *        server.tomcat.max-connections. Range: between 1 and 1000000.
+     *        server.tomcat.max-connections. The setting also limits long polls and waiting locks, which are counted
+     *        separately from streams. Range: between 1 and 1000000.
      * @param rateLimit Maximum requests per second from one IP address or IPv6 /64, which is also the burst size.
      *        Further requests get 429. Applies to everything on the client port except the console pages. For untrusted
      *        clients, set it to a few times what a legitimate client needs. Behind a proxy all clients share the

@@ -93,7 +93,7 @@ final class ConfigurationPageTest {
             case "datasize" -> "size";
             case "share" -> "percentage";
             case "double" -> "number";
-            case "engine", "level", "mode", "placement", "valuefiles" -> "string";
+            case "access", "engine", "level", "mode", "placement", "transactions", "valuefiles" -> "string";
             default -> type;
         };
     }
