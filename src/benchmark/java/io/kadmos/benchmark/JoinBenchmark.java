@@ -21,7 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Measures how long slots pause while a fourth node joins three, for several amounts of data in incompressible values
- * of 1 MiB. Every cluster first overwrites a few keys, so that an empty one has compiled its code too.
+ * of 1 MiB. Every cluster first overwrites a few keys, so that an empty one has compiled its code too. The arguments
+ * are the amounts in MiB, as in {@code 0 5120}.
  */
 public final class JoinBenchmark {
 

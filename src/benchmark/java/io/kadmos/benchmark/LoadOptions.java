@@ -12,12 +12,19 @@ import java.util.Map;
 /**
  * Describes a cluster and its measurements. Parsed from arguments like {@code work=get,put connections=32}.
  *
+ * <p>
+ * {@code store}, {@code work}, {@code setup} and {@code then} take lists of the constants of {@link Store},
+ * {@link Work}, {@link Setup} and {@link Ending}, in lower case with hyphens, as in {@code store=kadmos,etcd-grpc}.
+ * {@code setup=tls} needs {@code openssl}, and gives Kadmos a token too. Lists such as {@code nodes=3,5} or
+ * {@code keys=1000,100000} measure several clusters in turn. Compaction that remains after a round is not counted.
+ *
  * @param nodes the number of nodes to start
  * @param java JVM options for each Kadmos node, added after those in {@code jvm.options}; {@code -Dkadmos...} is a
  *     setting
  * @param works the workloads, measured sequentially in each round
  * @param connections the total across all nodes
- * @param rate requests per second across all connections; 0 for unlimited
+ * @param rate requests per second across all connections; 0 for unlimited. At a fixed rate, a connection has one
+ *     request at a time, and latency counts from when the request was due
  * @param warmUpSeconds the total warm-up time of all workloads, before the first round
  * @param seconds the duration of one workload in one round
  * @param setup the steps before the warm-up

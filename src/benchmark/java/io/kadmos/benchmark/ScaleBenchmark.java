@@ -23,7 +23,14 @@ import io.kadmos.dht.record.SlotSpace;
 
 /**
  * Fills three nodes, and then measures an operator's tasks while clients read and write without retries. It reads the
- * steps from its standard input and keeps the data, because a run takes hours. See developing.md.
+ * steps from its standard input and keeps the data, because a run takes hours.
+ *
+ * <p>
+ * The arguments are a directory and {@link LoadOptions}, as in {@code /data/scale keys=1000000 rate=100}. The steps are
+ * {@code fill}, {@code fill-by-slot FROM TO} (in the order of a restore, which is faster), {@code fill-large COUNT}
+ * (values of 50 MB), {@code fill-dense}, {@code fill-folders}, {@code folders ROUNDS}, {@code idle SECONDS},
+ * {@code cpu ROUNDS}, {@code restart}, {@code list PREFIX}, {@code backup}, {@code evict}, {@code join} and
+ * {@code drain}.
  */
 public final class ScaleBenchmark {
 

@@ -22,7 +22,8 @@ import io.kadmos.platform.rocksdb.TestVolume;
 /**
  * Writes many times the size of small volumes, of which 40% hold live data, while a node is killed and another joins.
  * Two clients run transactions meanwhile. Draws the first node's disk use, memory and open files, and the latency of
- * small writes. Mounting the volumes needs root on Linux.
+ * small writes. Mounting the volumes needs root on Linux. The argument is the number of times that a volume is written,
+ * and the chart is {@code target/soak.svg}.
  */
 public final class SoakBenchmark {
 
