@@ -106,7 +106,8 @@ export class Client {
   close(): void;
 }
 
-// The functions of the module that the manual of version 0.5.0 printed. They use a client from the environment.
+// The functions of the module that the manual of version 0.5.0 printed. They use a client from the environment,
+// with a retry time of 60 seconds, or 120 for `update`. Their `lock` cannot guard a transaction.
 
 /** Repeats any request under /kv/. A write needs an Idempotency-Key. `until` and `timeout` are milliseconds. */
 export function call(method: string, key: string, options?: {

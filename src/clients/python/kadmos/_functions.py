@@ -48,12 +48,15 @@ def call(
 
 
 def update(key: str, change: Callable[[bytes | None], Value]) -> None:
-    """Like `Client.update_bytes`."""
+    """Like `Client.update_bytes`, with a retry time of 120 seconds. The other functions retry for 60."""
     _client(120).update_bytes(key, change)
 
 
 def lock(key: str, ttl: float) -> LockContext[tuple[int, Callable[[], bool]]]:
-    """Like `Client.lock`. Yields the fencing token, and a function that says whether the lock is still held."""
+    """Like `Client.lock`. Yields the fencing token, and a function that says whether the lock is still held.
+
+    That pair cannot guard a transaction.
+    """
     return LockContext(lambda: Holder(_client()._cluster, key, ttl, None, None), lambda it: (it.fence, it.is_held))
 
 
