@@ -119,7 +119,7 @@ final class RepeatedRequestsIT {
         String atStart = state();
         String[] header = row.treatment == Treatment.CONDITION || request.contains("idempotencyKey")
                 ? new String[0]
-                : new String[] {key};
+                : new String[]{key};
         HttpResponse<String> first = send(request, header);
         if (row.treatment == Treatment.REFUSES) {
             assertThat(first.statusCode()).isEqualTo(400);
@@ -144,7 +144,7 @@ final class RepeatedRequestsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"MOVE /dav/$/a/ | Destination: /dav/$/b/", "COPY /dav/$/a/ | Destination: /dav/$/b/",
-        "DELETE /dav/$/a/", "MKCOL /dav/$/c/", "UNLOCK /kv/$/lock holder"})
+            "DELETE /dav/$/a/", "MKCOL /dav/$/c/", "UNLOCK /kv/$/lock holder"})
     void ignoresAMalformedKeyWhereVersion080IgnoredTheHeader(String request) {
         succeeds("PUT /kv/$/a/x one");
         assertThat(send(filled(request), "Idempotency-Key: not well formed").statusCode()).isBetween(200, 204);

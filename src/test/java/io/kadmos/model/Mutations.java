@@ -1,10 +1,10 @@
 package io.kadmos.model;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import jakarta.servlet.http.HttpServletRequest;
 
 import io.kadmos.access.Action;
 import io.kadmos.dht.id.Key;

@@ -1,8 +1,8 @@
 package io.kadmos.http.connection;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import jakarta.servlet.http.HttpServletRequest;
 
 /**
  * The operations on the connection of a request that the Servlet API lacks. Only the thread of the request may call
