@@ -16,7 +16,6 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.PreconditionFailed;
