@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction, boolean isBulk,
         BooleanSupplier isAbandoned) {
 
-    private static final BooleanSupplier NEVER = () -> false;
-
     /** The timeout is required. */
     public Call {
         Objects.requireNonNull(timeout);
@@ -28,7 +26,7 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that this node initiates, with an optional trace. */
     public Call(Duration timeout, @Nullable RequestTrace trace) {
-        this(timeout, trace, false, false, NEVER);
+        this(timeout, trace, false, false, () -> false);
     }
 
     /** An untraced call that this node initiates. */
@@ -38,7 +36,7 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that was triggered only by a message from the peer. */
     public static Call inReaction(Duration timeout) {
-        return new Call(timeout, null, true, false, NEVER);
+        return new Call(timeout, null, true, false, () -> false);
     }
 
     /** The same call as part of a batch or an import. */
