@@ -375,7 +375,7 @@ final class ConsoleEditingIT extends ConsoleFixture {
         assertThat(page.locator("#outcome").textContent()).containsIgnoringCase(expected);
     }
 
-    private static String header(String key, String name) {
+    private String header(String key, String name) {
         return gateway.send("HEAD", "/kv/" + key, "").headers().firstValue(name).orElse("");
     }
 }

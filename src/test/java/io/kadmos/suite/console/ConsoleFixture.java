@@ -6,22 +6,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
 
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** One node and a browser, with a new page for each test. A subclass must hold the lock of {@link HostNetwork}. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConsoleFixture {
 
     @AutoClose
-    static Browser browser;
+    Browser browser;
     @AutoClose
-    static RunningGateway gateway;
+    RunningGateway gateway;
     Page page;
 
     @BeforeAll
-    static void start() {
+    void start() {
         browser = Browser.start();
         gateway = RunningGateway.start("--server.address=127.0.0.1");
     }
