@@ -41,7 +41,7 @@ export class Replicas {
         isMajorityLost && lostMajority(down, members.length),
         make('p', {}, 'The distance between two IDs is their ', make('strong', {}, 'XOR'), ', read as a number. Equal bits give 0, so the more ', make('mark', {}, 'leading bits'),
           ` a node shares with the key, the nearer it is. In a tie, the rest of the XOR decides.`,
-          ` The nearest ${count(cluster.replicationFactor, 'node')} store the key${passed.length > 0 ? ', unless one must be skipped' : ''}.`),
+          ` ${placementRule(members.length, cluster.replicationFactor, passed.length > 0)}`),
         this.table(ranked.slice(0, last + 1 + RUNNERS_UP), id, styles, role, node => (memberOf(node) ?? skipOf(node))?.zone),
         make('ul', { class: 'notes' },
           passed.map(node => make('li', { class: 'skip-reason' }, reasonFor(node, skipOf(node), members.find(each => sharedBits(each.id, node.id) >= slotBits), slotBits))),
@@ -90,6 +90,13 @@ export class Replicas {
       ...came.slice(0, left.length).map((to, index) => ({ from: left[index], to, until: Date.now() + MOVE_SHOWN_MS }))];
     this.previous = placement;
   }
+}
+
+/** A cluster with fewer nodes than its replication factor has fewer replicas. */
+function placementRule(replicas, factor, hasSkipped) {
+  const stored = Math.min(replicas || factor, factor);
+  const rule = stored === 1 ? 'The nearest node stores the key' : `The nearest ${stored} nodes store the key`;
+  return `${rule}${hasSkipped ? ', unless one must be skipped' : ''}.${stored < factor ? ` With more nodes, the key gets ${factor} replicas.` : ''}`;
 }
 
 function lostMajority(down, replicas) {

@@ -79,6 +79,7 @@ final class ConsoleIT {
         assertThat(page.locator("#health")).hasText("Healthy");
         assertThat(page).hasURL(console);
         assertThat(page.locator("#hash")).containsText("a0f7e779f9247566c84036f07f7bdf4a40a869bd");
+        assertThat(page.locator("#panel")).containsText("The nearest 3 nodes store the key.");
         assertReplicasAreTheNearest();
         assertEveryTopicIsLegible(5, "5-nodes");
     }

@@ -1,0 +1,32 @@
+package io.kadmos.suite.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+import io.kadmos.testing.HostNetwork;
+
+/** Tests in a real browser that the pages of a single node with default settings are accurate and accessible. */
+@ResourceLock(value = HostNetwork.LOCK, mode = ResourceAccessMode.READ)
+@Tag("long")
+final class ConsoleSingleNodeIT extends ConsoleFixture {
+
+    @AfterEach
+    void verifyThePages() {
+        browser.assertCleanAndOffline();
+    }
+
+    @Test
+    void isHealthyWithOneCopy() {
+        visit("");
+        assertThat(page.locator("#health")).hasText("Healthy");
+        assertThat(page.locator("#panel"))
+                .containsText("The nearest node stores the key. With more nodes, the key gets 3 replicas.");
+        visit("cluster.html");
+        assertThat(page.locator("#health .good")).containsText("A single node keeps one copy");
+    }
+}
