@@ -2,7 +2,7 @@
 
 import { bar } from '../common/bar.js';
 import { element, make, redraw, tableHead } from '../common/dom.js';
-import { named, statePill } from '../common/nodes.js';
+import { isDown, named, statePill } from '../common/nodes.js';
 import { number, sentence, size } from '../common/words.js';
 
 export function showNodes(placement, nodes, controls) {
@@ -26,7 +26,7 @@ export function showNodes(placement, nodes, controls) {
       figure(space(node, 'usedBytes')),
       figure(space(node, 'reclaimableBytes')),
       figure(node.storage?.full && [make('span', { class: 'pill bad' }, 'full'), ' '], space(node, 'freeBytes')),
-      figure(node.self ? 'this node' : node.rttMillis !== null && `${node.rttMillis.toFixed(1)} ms`),
+      figure(node.self ? 'this node' : !isDown(node) && node.rttMillis !== null && `${node.rttMillis.toFixed(1)} ms`),
       make('td', {}, make('code', { class: 'id', title: node.id }, node.id)),
       make('td', {}, make('code', {}, node.address)),
       make('td', {}, node.version)))));

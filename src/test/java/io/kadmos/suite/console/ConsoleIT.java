@@ -271,11 +271,14 @@ final class ConsoleIT {
             second.start();
             second.awaitReady();
             assertThat(page.locator("#health .warn")).containsText("Copies are missing");
+            Locator roundTrip = page.locator("#nodes tr:has-text('node-2') .number").last();
+            assertThat(roundTrip).containsText(" ms");
 
             second.kill();
             assertThat(page.locator("#health .bad")).containsText("Keys are unavailable");
             assertThat(page.locator("#health")).containsText("0 of 4,096");
             assertThat(page.locator("#journal")).containsText("node-2 is suspect");
+            assertThat(roundTrip).isEmpty();
             assertThat(page.locator("main button")).hasCount(0);
             Browser.picture(page, "console-no-quorum");
             page.navigate("about:blank");
