@@ -62,8 +62,7 @@ export class Buckets {
     return {
       panel: buckets.length === 0 ? make('p', { class: 'notice' }, `${owner.name} is ${owner.state}, so its routing table cannot be read.`) : [
         make('p', {}, `${owner.name} halves the ID space again and again towards its own ID, and keeps a `, make('strong', {}, 'bucket'),
-          ` of at most ${state.demo ? `k = ${state.demo.k}` : 'k'} contacts for each part. It therefore knows few of the distant nodes, and all of the near ones: `,
-          `${contacts.length} of ${count(Math.max(others.length, contacts.length), 'other node')} in total.`),
+          ` of at most ${state.demo ? `k = ${state.demo.k}` : 'k'} contacts for each part. `, knowledge(contacts, others)),
         make('table', { id: 'buckets', class: 'buckets' }, tableHead('IDs', ['Share', 'number'], ['Known', 'number'], 'Contacts, distant buckets first'),
           make('tbody', {}, sorted.map(row))),
         make('p', { class: 'hint' }, 'Each letter marks a sector of the circle. ',
@@ -79,6 +78,17 @@ export class Buckets {
       },
     };
   }
+}
+
+/** How many of the other running nodes are among the contacts. */
+function knowledge(contacts, others) {
+  if (others.length === 0) {
+    return 'No other node is running.';
+  }
+  const total = `${contacts.length} of ${count(Math.max(others.length, contacts.length), 'other node')} in total.`;
+  return others.every(node => contacts.some(contact => contact.id === node.id))
+    ? `In a cluster this small, the buckets have room for every node: ${total}`
+    : `It therefore knows few of the distant nodes, and all of the near ones: ${total}`;
 }
 
 /** A to Z, and then A1, B1 and so on. Numbers would be mistaken for nodes. */

@@ -29,7 +29,7 @@ function start({ next }, context) {
     return make('p', {}, `No contact of ${name} has responded, so there is nobody else to ask.`);
   }
   return [
-    make('p', {}, `${name} keeps only some of the nodes in its k-buckets. It starts with those of its contacts that share the most leading bits with the key:`),
+    make('p', {}, `${name} starts with the contacts in its k-buckets that share the most leading bits with the key:`),
     chips(next, context),
     make('p', { class: 'hint' }, 'Press “Next step” to see whom they know.'),
   ];

@@ -168,6 +168,7 @@ final class ConsoleIT {
 
         page.locator("#circle .node:has(text:text-is('14'))").click();
         assertThat(page.locator("#panel")).containsText("node-14 halves");
+        assertThat(page.locator("#panel")).containsText("knows few of the distant nodes");
         JsonNode table = get("/cluster/routing-table?node=" + page.locator("#owner").inputValue());
         assertThat(page.locator("#buckets tbody tr")).hasCount(table.get("buckets").size());
         assertThat(page.locator("#buckets tbody tr").first()).containsText("1/2");
@@ -270,6 +271,9 @@ final class ConsoleIT {
             ProcessNode second = cluster.addInitialMember("node-2", ProcessCluster.SECRET);
             second.start();
             second.awaitReady();
+            page.navigate("http://" + first.address() + "/console/?topic=buckets");
+            assertThat(page.locator("#panel")).containsText("room for every node: 1 of 1 other node");
+            page.navigate("http://" + first.address() + "/console/cluster.html");
             assertThat(page.locator("#health .warn")).containsText("Copies are missing");
             Locator roundTrip = page.locator("#nodes tr:has-text('node-2') .number").last();
             assertThat(roundTrip).containsText(" ms");

@@ -29,4 +29,10 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
         visit("cluster.html");
         assertThat(page.locator("#health .good")).containsText("A single node keeps one copy");
     }
+
+    @Test
+    void saysThatItsBucketsHaveNoOtherNodeToKeep() {
+        visit("?topic=buckets");
+        assertThat(page.locator("#panel")).containsText("No other node is running.");
+    }
 }
