@@ -23,12 +23,18 @@ function readable(text, type) {
   }
 }
 
-/** Leaves out the heading and the sign-in, which the console has, and corrects how bodies are shown. */
+/** Gives the field of a parameter its name. The viewer shows the name in another cell, and does not link the two. */
+function namedField(Original, { React }) {
+  return props => React.createElement('label', null,
+    React.createElement('span', { className: 'field-name' }, props.description), React.createElement(Original, props));
+}
+
+/** Leaves out the heading and the sign-in, which the console has, and corrects how bodies and fields are shown. */
 function consolePlugin() {
   const nothing = () => null;
   return {
     components: { InfoContainer: nothing, ServersContainer: nothing, AuthorizeBtnContainer: nothing, authorizeOperationBtn: nothing },
-    wrapComponents: { responseBody: textBody },
+    wrapComponents: { responseBody: textBody, JsonSchema_string: namedField, JsonSchema_boolean: namedField },
     afterLoad({ fn }) { // the viewer takes lines of JSON for JSON, and would put their example in quotes
       const sample = fn.getSampleSchema;
       fn.getSampleSchema = (schema, type, ...rest) => sample(schema, type === 'application/x-ndjson' ? 'text/plain' : type, ...rest);

@@ -2,6 +2,7 @@ package io.kadmos.suite.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,5 +35,21 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
     void saysThatItsBucketsHaveNoOtherNodeToKeep() {
         visit("?topic=buckets");
         assertThat(page.locator("#panel")).containsText("No other node is running.");
+    }
+
+    @Test
+    void namesTheSelectOfAParameter() {
+        openOperationsWithSelects();
+        assertThat(page.locator("[data-param-name=Overwrite] select")).hasAccessibleName("Overwrite");
+        assertThat(page.locator("[data-param-name=prune] select")).hasAccessibleName("prune");
+    }
+
+    /** One operation has a choice of strings, and the other a boolean. */
+    private void openOperationsWithSelects() {
+        visit("api.html");
+        for (String id : List.of("copy", "resetPolicies")) {
+            page.locator(".opblock[id$='-" + id + "'] .opblock-summary-control").press("Enter");
+            page.locator(".opblock[id$='-" + id + "'] .parameters select").waitFor();
+        }
     }
 }
