@@ -60,7 +60,7 @@ export class Lookup {
     const shared = sharedBits(nearest.id, target);
     return make('button', {
       type: 'button', class: `stage ${index > current ? 'ahead' : ''}`, 'aria-current': index === current && 'step', onclick: () => this.go(index),
-      'aria-label': `${title}: ${nameOf(nearest)} is the nearest so far, with ${count(shared, 'shared bit')} and a distance of ${percent}`,
+      title: `${nameOf(nearest)} is the nearest so far, with ${count(shared, 'shared bit')} and a distance of ${percent}`,
     },
     make('strong', { class: hop && hopStyle(hop) }, title), named(nearest), make('span', {}, shared),
     make('span', { class: 'measure' }, bar(distance, hop ? hopStyle(hop) : index === 0 ? 'origin' : ''), make('span', {}, percent)));

@@ -2,7 +2,9 @@ package io.kadmos.suite.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,14 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
         openOperationsWithSelects();
         assertThat(page.locator("[data-param-name=Overwrite] select")).hasAccessibleName("Overwrite");
         assertThat(page.locator("[data-param-name=prune] select")).hasAccessibleName("prune");
+    }
+
+    @Test
+    void namesAStepOfALookupByItsVisibleText() {
+        visit("?topic=lookup");
+        Locator step = page.locator("button.stage").first();
+        assertThat(step).hasAccessibleName(Pattern.compile("^Start alone \\d+ [< .\\d]+%$"));
+        assertThat(step).hasAccessibleDescription(Pattern.compile("^alone is the nearest so far"));
     }
 
     /** One operation has a choice of strings, and the other a boolean. */
