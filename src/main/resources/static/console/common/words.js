@@ -43,9 +43,12 @@ export function advice(problem) {
   return sentence(problem.message) + (problem.status === 429 || problem.status === 503 ? ' Try again in a moment.' : '');
 }
 
-/** Makes invisible characters in a key visible, because a client may have used them to imitate another key. */
+/**
+ * Makes invisible characters in a key visible, because a client may have used them to imitate another key. Spaces become
+ * visible if the key has nothing else.
+ */
 export function plain(key) {
-  return key.replace(HIDDEN, each => `\u27e8${each.codePointAt(0).toString(16)}\u27e9`);
+  return key.replace(key.trim() ? HIDDEN : /\s/g, each => `\u27e8${each.codePointAt(0).toString(16)}\u27e9`);
 }
 
 /** A time element that shows its distance from now and updates while it is on the page. */

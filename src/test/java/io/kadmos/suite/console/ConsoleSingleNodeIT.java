@@ -54,6 +54,17 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
         assertThat(step).hasAccessibleDescription(Pattern.compile("^alone is the nearest so far"));
     }
 
+    @Test
+    void showsAKeyOfOneSpace() {
+        gateway.put("/kv/%20", "blank");
+        visit("keys.html");
+        Locator key = page.locator("#list button[title=' ']");
+        assertThat(key).hasText("⟨20⟩");
+        key.click();
+        assertThat(page.locator("#chosen")).hasText("⟨20⟩");
+        assertThat(page.locator("#value")).hasValue("blank");
+    }
+
     /** One operation has a choice of strings, and the other a boolean. */
     private void openOperationsWithSelects() {
         visit("api.html");
