@@ -94,5 +94,5 @@ function switchTheme(button) {
 }
 
 function themeLabel() {
-  return [make('span', { class: 'roomy' }, 'Theme: '), document.documentElement.dataset.theme];
+  return `Theme: ${document.documentElement.dataset.theme}`;
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
+import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
 
 /** Tests in a real browser that the pages of a single node with default settings are accurate and accessible. */
@@ -63,6 +64,15 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
         key.click();
         assertThat(page.locator("#chosen")).hasText("⟨20⟩");
         assertThat(page.locator("#value")).hasValue("blank");
+    }
+
+    @Test
+    void saysWhatTheThemeButtonChangesOnAPhone() {
+        page.setViewportSize(320, 640);
+        visit("keys.html");
+        assertThat(page.locator("#navigation a")).hasCount(4);
+        assertThat(page.locator("#theme")).hasAccessibleName("Theme: auto");
+        Browser.assertLegible(page, "console-small-phone");
     }
 
     /** One operation has a choice of strings, and the other a boolean. */
