@@ -26,15 +26,32 @@ function readable(text, type) {
 /** Gives the field of a parameter its name. The viewer shows the name in another cell, and does not link the two. */
 function namedField(Original, { React }) {
   return props => React.createElement('label', null,
-    React.createElement('span', { className: 'field-name' }, props.description), React.createElement(Original, props));
+    React.createElement('span', { className: 'unseen' }, props.description), React.createElement(Original, props));
+}
+
+/** Names the table of responses, which the viewer makes a landmark without a name. */
+function namedResponses(Original, { React }) {
+  return props => {
+    const name = `Responses of ${props.method.toUpperCase()} ${props.path}`;
+    const ref = wrapper => void wrapper?.querySelector('table[role="region"]')?.setAttribute('aria-label', name);
+    return React.createElement('div', { ref }, React.createElement(Original, props));
+  };
+}
+
+/** Shows only the operations. The viewer's own layout has a second main landmark, and skips a level of headings. */
+function layout({ React }) {
+  return ({ getComponent }) => React.createElement('div', { className: 'swagger-ui' },
+    React.createElement(getComponent('SvgAssets')),
+    React.createElement(getComponent('errors', true)),
+    React.createElement('h2', { className: 'unseen' }, 'Operations'),
+    React.createElement(getComponent('operations', true)));
 }
 
 /** Leaves out the heading and the sign-in, which the console has, and corrects how bodies and fields are shown. */
-function consolePlugin() {
-  const nothing = () => null;
+function consolePlugin(system) {
   return {
-    components: { InfoContainer: nothing, ServersContainer: nothing, AuthorizeBtnContainer: nothing, authorizeOperationBtn: nothing },
-    wrapComponents: { responseBody: textBody, JsonSchema_string: namedField, JsonSchema_boolean: namedField },
+    components: { BaseLayout: layout(system), authorizeOperationBtn: () => null },
+    wrapComponents: { responseBody: textBody, responses: namedResponses, JsonSchema_string: namedField, JsonSchema_boolean: namedField },
     afterLoad({ fn }) { // the viewer takes lines of JSON for JSON, and would put their example in quotes
       const sample = fn.getSampleSchema;
       fn.getSampleSchema = (schema, type, ...rest) => sample(schema, type === 'application/x-ndjson' ? 'text/plain' : type, ...rest);
