@@ -50,6 +50,7 @@
         <swagger-ui.version>5.36.0</swagger-ui.version>
 
         <playwright.version>1.64.0</playwright.version>
+        <axe-core.version>4.11.3</axe-core.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <archunit.version>1.5.1</archunit.version>
         <jimfs.version>1.3.2</jimfs.version>
@@ -226,6 +227,19 @@
             <version>${playwright.version}</version>
             <scope>test</scope>
         </dependency>
+        <!-- The console's tests use only the script axe.min.js from this jar. -->
+        <dependency>
+            <groupId>com.deque.html.axe-core</groupId>
+            <artifactId>playwright</artifactId>
+            <version>${axe-core.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <dependency>
             <groupId>org.testcontainers</groupId>
             <artifactId>testcontainers-junit-jupiter</artifactId>
@@ -346,6 +360,8 @@
                         <configuration>
                             <failOnMissing>true</failOnMissing>
                             <failOnBlacklist>true</failOnBlacklist>
+                            <!-- The one exception is axe-core (MPL-2.0), which only tests use and no release has. -->
+                            <excludedGroups>com\.deque\.html\.axe-core</excludedGroups>
                             <includedLicenses>
                                 <includedLicense>Apache-2.0</includedLicense>
                                 <includedLicense>BSD-2-Clause</includedLicense>

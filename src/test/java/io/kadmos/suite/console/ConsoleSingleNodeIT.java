@@ -3,6 +3,9 @@ package io.kadmos.suite.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -10,6 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.testing.Browser;
 import io.kadmos.testing.HostNetwork;
@@ -73,6 +78,35 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
         assertThat(page.locator("#navigation a")).hasCount(4);
         assertThat(page.locator("#theme")).hasAccessibleName("Theme: auto");
         Browser.assertLegible(page, "console-small-phone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1360, LIGHT", "400, DARK"})
+    void everyPagePassesAxe(int width, ColorScheme scheme) {
+        page.setViewportSize(width, 900);
+        // Without transitions, no contrast is measured while a color changes.
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme).setReducedMotion(ReducedMotion.REDUCE));
+        for (String topic : List.of("replicas", "lookup", "buckets", "read")) {
+            visit("?topic=" + topic);
+            page.locator("#panel[aria-busy=false]:has(table, #stage)").waitFor();
+            Axe.assertAccessible(page, topic);
+        }
+
+        visit("cluster.html");
+        page.locator("#health h2").waitFor();
+        Axe.assertAccessible(page, "cluster");
+
+        gateway.put("/kv/%20", "blank");
+        visit("keys.html");
+        page.locator("#list button").click();
+        assertThat(page.locator("#value")).hasValue("blank");
+        Axe.assertAccessible(page, "keys");
+        page.locator("#delete").click();
+        page.locator("#confirm").waitFor();
+        Axe.assertAccessible(page, "confirmation");
+
+        openOperationsWithSelects();
+        Axe.assertAccessible(page, "api");
     }
 
     /** One operation has a choice of strings, and the other a boolean. */
