@@ -48,7 +48,7 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
     @Test
     void namesTheSelectOfAParameter() {
         openOperationsWithSelects();
-        assertThat(page.locator("[data-param-name=Overwrite] select")).hasAccessibleName("Overwrite");
+        assertThat(page.locator("[data-param-name=consistency] select")).hasAccessibleName("consistency");
         assertThat(page.locator("[data-param-name=prune] select")).hasAccessibleName("prune");
     }
 
@@ -109,12 +109,12 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
         Axe.assertAccessible(page, "api");
     }
 
-    /** One operation has a choice of strings, and the other a boolean. */
+    /** One operation has choices of strings, and the other a boolean. */
     private void openOperationsWithSelects() {
         visit("api.html");
-        for (String id : List.of("copy", "resetPolicies")) {
+        for (String id : List.of("get", "resetPolicies")) {
             page.locator(".opblock[id$='-" + id + "'] .opblock-summary-control").press("Enter");
-            page.locator(".opblock[id$='-" + id + "'] .parameters select").waitFor();
+            page.locator(".opblock[id$='-" + id + "'] .parameters select").first().waitFor();
         }
     }
 }
