@@ -79,7 +79,7 @@ final class RepeatedRequestsIT {
     static List<Row> rows() throws IOException {
         List<Row> rows = new ArrayList<>();
         String text = String.join("\n", Files.readAllLines(Path.of("src/test/resources/repeated-requests.txt")));
-        for (String block : text.replaceAll("(?m)^#.*\n", "").strip().split("\n\n+")) {
+        for (String block : text.replaceAll("(?m)^#.*\n", "").strip().split("\n\n+", -1)) {
             List<String> lines = block.lines().toList();
             String[] title = lines.getFirst().split(" ", 2);
             int own = lines.indexOf(lines.stream().filter(line -> line.startsWith(">")).findFirst().orElseThrow());

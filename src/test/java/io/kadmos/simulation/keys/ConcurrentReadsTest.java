@@ -10,6 +10,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -48,7 +49,7 @@ final class ConcurrentReadsTest {
         private int count;
 
         @Override
-        public TraceContext context() {
+        public @Nullable TraceContext context() {
             return null;
         }
 

@@ -28,7 +28,7 @@ final class RunJoinedLateMutant {
         List<Consumer<Observation>> readers = new ArrayList<>(List.of(done));
         runs.add(readers);
         reads.read(key, deadline, seen -> {
-            runs.removeIf(each -> each == readers);
+            runs.remove(readers);
             readers.forEach(reader -> reader.accept(seen));
         });
     }
