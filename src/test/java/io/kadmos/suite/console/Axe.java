@@ -24,7 +24,7 @@ final class Axe {
 
     /** Asserts that the page violates no rule in its present state. */
     static void assertAccessible(Page page, String name) {
-        if (page.evaluate("typeof axe").equals("undefined")) {
+        if ("undefined".equals(page.evaluate("typeof axe"))) {
             page.evaluate("() => {" + script() + "\n}"); // the content security policy would block a script element
         }
         assertThat((List<?>) page.evaluate(VIOLATIONS)).as(name).isEmpty();
