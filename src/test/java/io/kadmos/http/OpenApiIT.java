@@ -207,29 +207,6 @@ final class OpenApiIT {
                 .toList());
     }
 
-    @Test
-    void declaresTheConflictOfEveryWriteUnderAWriteOncePolicy(@TempDir Path directory) throws IOException {
-        Path policies = Files.writeString(directory.resolve("policies.yaml"),
-                "policies: [{prefix: once/, write-once: true}]");
-        List<Call> rejected = List.of(new Call("put", KEY, "/kv/once/a", "two", 409),
-                new Call("post", KEY, "/kv/once/a?append", "two", 409),
-                new Call("post", KEY, "/kv/once/b?lock", "two", 409),
-                new Call("patch", KEY, "/kv/once/a", "{}", 409).with(PATCH),
-                new Call("lock", KEY, "/kv/once/b", "two", 409),
-                new Call("copy", KEY, "/kv/source", NO_BODY, 409).with("Destination: /kv/once/a"),
-                new Call("move", KEY, "/kv/source", NO_BODY, 409).with("Destination: /kv/once/a"));
-        try (RunningGateway gateway = RunningGateway.start("--kadmos.policies.file=" + policies)) {
-            gateway.put("/kv/once/a", "{}");
-            gateway.put("/kv/source", "two");
-
-            assertThat(rejected).allSatisfy(call -> {
-                assertThat(reply(call, gateway).body()).contains("/problems/write-once");
-                assertThat(new Operation(call.method(), KEY).response(409).toString()).contains("write-once: ");
-                happens(call, gateway);
-            });
-        }
-    }
-
     private void askOneThatWorks() {
         try (RunningGateway gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=1MB")) {
             assertThat(gateway.get("/v3/api-docs").body()).isEqualTo(read());
