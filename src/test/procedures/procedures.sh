@@ -230,7 +230,7 @@ verify adding-a-machine-3
 expect /etc/kadmos/policies.yaml curl -s --cacert kadmos-cluster/ca.crt -H "Authorization: Bearer $KADMOS_TOKEN" \
     https://host-3:8080/cluster/files
 accepts_the_load_balancers_name host-3
-verify waiting-for-full-replication-1
+KADMOS_URL=$KADMOS_URL,https://host-3:8080 verify waiting-for-full-replication-1
 refute removing-a-node-2 active
 step removing-a-node-1
 ssh root@host-3 'systemctl disable --now kadmos'
