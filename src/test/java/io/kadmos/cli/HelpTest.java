@@ -2,6 +2,9 @@ package io.kadmos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,13 @@ final class HelpTest {
         assertThat(output("help token bogus")).isEqualTo(output("token --help"));
         assertThat(output("help put key")).isEqualTo(output("put --help"));
         assertThat(Invocation.of(Map.of(), "help", "bogus").err()).contains("unknown command \"bogus\"");
+    }
+
+    @Test
+    void theReferenceListsEveryCommand() throws IOException {
+        String page = Files.readString(Path.of("docs/reference/cli.md"));
+        assertThat(Cli.commands())
+                .allSatisfy(command -> assertThat(page).containsPattern("(?m)^\\| (`[^`]*`, )*`" + command + "[ `]"));
     }
 
     @Test
