@@ -47,6 +47,8 @@ import io.kadmos.dht.storage.Rows;
 /** Wires the parts of a node that read and write keys, serve as a replica, and repair it. Event loop only. */
 final class RegisterParts {
 
+    private static final Duration TICK = Duration.ofMillis(500);
+
     private final RegisterClient client;
     private final RangeClient ranges;
     private final ReplicaServer server;
@@ -160,8 +162,14 @@ final class RegisterParts {
         collector.start();
         abandoned.start();
         scrub.start();
-        storage.start();
+        tick();
         stalls.start();
+    }
+
+    private void tick() {
+        client.gateway().loop().schedule(TICK, this::tick);
+        storage.tick();
+        repair.checkForPause();
     }
 
     /** Another node was discovered or has changed state. */

@@ -31,7 +31,6 @@ import io.kadmos.dht.rpc.HandlerRegistry;
  */
 final class StorageReports implements ClusterSpace {
 
-    private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration REFRESH = Duration.ofSeconds(5);
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
 
@@ -78,9 +77,8 @@ final class StorageReports implements ClusterSpace {
         });
     }
 
-    /** Reports now and then periodically, until the loop stops. */
-    void start() {
-        gateway.loop().schedule(TICK, this::start);
+    /** Sends the reports that are due. */
+    void tick() {
         exchanges.keySet().removeIf(node -> membership.peer(node).filter(StorageReports::isLive).isEmpty());
         StorageReport report = own.get();
         List<Exchange> all = membership.peers().stream().filter(StorageReports::isLive).map(this::exchange)

@@ -27,6 +27,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.PreferredMembers;
 import io.kadmos.dht.register.replica.ReplicaContext;
+import io.kadmos.dht.register.upkeep.MissedWrites.Comparison;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 
@@ -51,11 +52,10 @@ public final class Repair {
     private final RandomGenerator random;
     private final Duration interval;
     private final MissingRows missing;
+    private final MissedWrites missed;
     private final Queue<Member> waiting = new ArrayDeque<>();
     /** Never iterated. */
     private final Set<Member> beingCompared = new HashSet<>();
-    /** The members that may have writes from while this node was down or cut off from them. Never iterated. */
-    private final Set<Member> notYetCompared = new HashSet<>();
 
     /**
      * A repair that pauses before each comparison for {@code interval} divided by the number of members that are still
@@ -71,19 +71,23 @@ public final class Repair {
         this.random = random;
         this.interval = interval;
         this.missing = new MissingRows(registers.gateway());
+        this.missed = new MissedWrites(loop, () -> neighbours().keySet());
     }
 
     /** Starts comparing, until the loop stops. */
     public void start() {
-        notYetCompared.addAll(neighbours().keySet());
+        checkForPause();
         scheduleNext();
     }
 
-    /**
-     * Whether this replica has yet to finish a comparison with a member since its start, or since they lost contact.
-     */
+    /** Must be called at least once per second, so that a longer gap shows that this node was frozen. */
+    public void checkForPause() {
+        missed.checkForPause();
+    }
+
+    /** Whether this replica may still lack writes from while it was down, frozen or cut off. */
     public boolean isCatchingUp() {
-        return !notYetCompared.isEmpty() && neighbours().keySet().stream().anyMatch(notYetCompared::contains);
+        return missed.mayExist();
     }
 
     private void scheduleNext() {
@@ -99,7 +103,7 @@ public final class Repair {
         if (state == NodeState.ACTIVE) {
             neighbours().keySet().stream().filter(member -> member.node().equals(node)).forEach(this::compare);
         } else if (state == NodeState.SUSPECT) {
-            neighbours().keySet().stream().filter(member -> member.node().equals(node)).forEach(notYetCompared::add);
+            neighbours().keySet().stream().filter(member -> member.node().equals(node)).forEach(missed::lostContact);
         }
     }
 
@@ -135,22 +139,21 @@ public final class Repair {
         if (!shared.isEmpty() && beingCompared.add(member)) {
             // Otherwise comparisons with several members would pull the same rows at the same time.
             Collections.rotate(shared, random.nextInt(shared.size()));
-            compare(member, shared);
+            compare(missed.beginComparison(member), shared);
         }
     }
 
-    private void compare(Member member, List<SlotEpoch> shared) {
+    private void compare(Comparison comparison, List<SlotEpoch> shared) {
+        Member member = comparison.member();
         if (shared.isEmpty()) {
             beingCompared.remove(member);
-            if (members.isLikelyToRespond(member)) { // or its last pulls were skipped
-                notYetCompared.remove(member);
-            }
+            comparison.end();
             return;
         }
         List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_REQUEST, shared.size()));
         whichDiffer(member, now, differing -> whichDiffer(member, differing,
-                still -> Parallel.forEach(still, CONCURRENT_PULLS, (where, done) -> pull(member, where, done),
-                        () -> compare(member, shared.subList(now.size(), shared.size())))));
+                still -> Parallel.forEach(still, CONCURRENT_PULLS, (where, done) -> pull(comparison, where, done),
+                        () -> compare(comparison, shared.subList(now.size(), shared.size())))));
     }
 
     /** Ends the comparison if the member does not respond. */
@@ -170,10 +173,14 @@ public final class Repair {
         });
     }
 
-    private void pull(Member member, SlotEpoch where, Runnable done) {
-        if (members.isLikelyToRespond(member)) {
-            new SlotPull(replica, registers, missing, member, where).start(done);
+    private void pull(Comparison comparison, SlotEpoch where, Runnable done) {
+        if (members.isLikelyToRespond(comparison.member())) {
+            new SlotPull(replica, registers, missing, comparison.member(), where).start(result -> {
+                comparison.pulled(result);
+                done.run();
+            });
         } else {
+            comparison.pulled(SlotPull.Result.FAILED);
             done.run();
         }
     }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
@@ -21,6 +22,7 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.PreferredMembers;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
@@ -40,7 +42,7 @@ final class SlotPull {
     /** The timeout of one request. */
     static final Call CALL = Call.within(Duration.ofSeconds(5));
     /** More recent records are probably still in flight to this replica, so the pull skips them. */
-    private static final Duration YOUTH = Duration.ofSeconds(2);
+    static final Duration YOUTH = Duration.ofSeconds(2);
     /**
      * The pause between two pages, as a multiple of the time that the local scan took. One missed write makes all
      * members list the whole slot, and about a dozen pulls share a disk. Without pauses they would slow the replica
@@ -57,8 +59,14 @@ final class SlotPull {
     private final Member source;
     private final SlotEpoch where;
     private final OldTombstones tombstones;
-    private Runnable done = () -> {};
+    private Consumer<Result> done = _ -> {};
+    private Result outcome = Result.COMPLETE;
     private Duration pause = Duration.ZERO;
+
+    /** Whether this replica still lacks records that the member has listed. */
+    enum Result {
+        COMPLETE, SKIPPED_RECENT, FAILED
+    }
 
     SlotPull(ReplicaContext replica, RegisterClient registers, MissingRows missing, Member source, SlotEpoch where) {
         this.replica = replica;
@@ -71,7 +79,7 @@ final class SlotPull {
         this.tombstones = new OldTombstones(replica.table(), replica.rows(), loop);
     }
 
-    void start(Runnable whenDone) {
+    void start(Consumer<Result> whenDone) {
         done = whenDone;
         pullAfter(null);
     }
@@ -83,7 +91,7 @@ final class SlotPull {
                 tombstones.forgetLike(where, after, theirs);
                 pullDiffering(after, theirs.rows(), next);
             } else {
-                done.run();
+                done.accept(Result.FAILED);
             }
         });
     }
@@ -106,7 +114,7 @@ final class SlotPull {
         } else if (next != null) {
             loop.schedule(pause, () -> pullAfter(next));
         } else {
-            done.run();
+            done.accept(outcome);
         }
     }
 
@@ -117,7 +125,10 @@ final class SlotPull {
         }
         replica.rows().loadHeader(where.slot(), theirs.key(), row -> {
             Ballot ours = row.isCorrupt() ? null : row.record().map(StoredRecord::accepted).orElse(null);
-            if (isRecent(theirs.accepted()) || (!row.isCorrupt() && isUpToDate(ours, theirs.accepted()))) {
+            if (!row.isCorrupt() && isUpToDate(ours, theirs.accepted())) {
+                proceed.run();
+            } else if (isRecent(theirs.accepted())) {
+                outcome = outcome == Result.FAILED ? outcome : Result.SKIPPED_RECENT;
                 proceed.run();
             } else if (theirs.accepted().epoch() == where.epoch() && !row.isCorrupt()) {
                 pullRecord(theirs.key(), proceed);
@@ -162,7 +173,7 @@ final class SlotPull {
             if (isValue) {
                 missing.check(where, key, needsRound -> (needsRound ? round : proceed).run());
             } else {
-                proceed.run();
+                proceed(result instanceof CallResult.Responded(Response.Current _, _), proceed);
             }
         });
     }
@@ -175,7 +186,7 @@ final class SlotPull {
                     && header.accepted().epoch() == where.epoch() && (body != null || header.tombstone())) {
                 accept(key, new ReplicaValue(header, body).record(header.accepted()), proceed);
             } else {
-                proceed.run();
+                proceed(false, proceed);
             }
         });
     }
@@ -189,7 +200,7 @@ final class SlotPull {
             if (result instanceof CallResult.Responded(Response.Preempted(var promised), _)) {
                 identityRound(key, promised, proceed);
             } else {
-                proceed.run();
+                proceed(result instanceof CallResult.Responded(Response.Accepted _, _), proceed);
             }
         });
     }
@@ -202,6 +213,13 @@ final class SlotPull {
      */
     private void identityRound(Key key, Ballot promised, Runnable proceed) {
         registers.gateway().clock().observe(promised.hlc());
-        registers.settle(key, CALL, outcome -> proceed.run());
+        registers.settle(key, CALL, settled -> proceed(!(settled instanceof NotApplied), proceed));
+    }
+
+    private void proceed(boolean hasSucceeded, Runnable next) {
+        if (!hasSucceeded) {
+            outcome = Result.FAILED;
+        }
+        next.run();
     }
 }

@@ -35,14 +35,14 @@ class RepairTest {
     void inTimeAReplicaGetsWhatAnyOtherMemberHas() {
         trio.second.hold(KEY, trio.value(1));
         trio.third.hold(OTHER_KEY, trio.value(1));
-        repair.start();
+        start();
         trio.pass(INTERVAL.multipliedBy(3));
         assertThat(List.of(KEY, OTHER_KEY)).allMatch(key -> node.held(key).isPresent());
     }
 
     @Test
     void theFirstComparisonComesAfterTheIntervalGiveOrTakeHalf() {
-        repair.start();
+        start();
         trio.pass(INTERVAL.dividedBy(2));
         assertThat(trio.members).allMatch(each -> each.asked.isEmpty());
         trio.pass(INTERVAL);
@@ -52,7 +52,7 @@ class RepairTest {
     @Test
     void aReplicaIsCatchingUpUntilItHasComparedWithEachMemberAfterItsStartOrALostContact() {
         trio.third.hold(KEY, trio.value(1));
-        repair.start();
+        start();
         secondEnters(NodeState.ACTIVE);
         assertThat(repair.isCatchingUp()).isTrue();
         trio.pass(INTERVAL.multipliedBy(3));
@@ -62,6 +62,27 @@ class RepairTest {
         secondEnters(NodeState.SUSPECT);
         assertThat(repair.isCatchingUp()).isTrue();
         secondEnters(NodeState.ACTIVE);
+        assertThat(repair.isCatchingUp()).isFalse();
+    }
+
+    @Test
+    void aFailedPullDoesNotEndTheCatchUp() {
+        trio.second.hold(KEY, trio.value(1));
+        start();
+        trio.second.disk.unreadable(true);
+        trio.pass(INTERVAL.multipliedBy(3));
+        assertThat(node.held(KEY)).isEmpty();
+        assertThat(repair.isCatchingUp()).isTrue();
+    }
+
+    @Test
+    void aKeyThatAlwaysHasARecentRecordDoesNotProlongTheCatchUpForever() {
+        start();
+        for (int second = 0; second < INTERVAL.multipliedBy(7).toSeconds(); second++) {
+            trio.second.hold(KEY, trio.value(1));
+            trio.pass(ofSeconds(1));
+        }
+        assertThat(node.held(KEY)).as("every pull has skipped the record").isEmpty();
         assertThat(repair.isCatchingUp()).isFalse();
     }
 
@@ -102,6 +123,16 @@ class RepairTest {
         secondEnters(NodeState.ACTIVE);
         trio.pass(INTERVAL);
         assertThat(missed).allMatch(key -> node.held(key).isPresent());
+    }
+
+    private void start() {
+        repair.start();
+        tick();
+    }
+
+    private void tick() {
+        repair.checkForPause();
+        trio.schedule(ofSeconds(1), this::tick);
     }
 
     private void secondEnters(NodeState state) {

@@ -163,7 +163,7 @@ class SlotPullTest {
         RegisterClient registers = node.gateway();
         AtomicInteger ends = new AtomicInteger();
         new SlotPull(node.replica, registers, new MissingRows(registers.gateway()), source.member, where)
-                .start(ends::incrementAndGet);
+                .start(_ -> ends.incrementAndGet());
         trio.pass(ofSeconds(1));
         assertThat(ends).hasValue(1);
     }
