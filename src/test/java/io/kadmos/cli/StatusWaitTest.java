@@ -8,11 +8,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,9 +31,11 @@ final class StatusWaitTest {
 
     /**
      * @param nodes the state of each node, separated by spaces
+     * @param isCatchingUp null for a version that does not report it
      * @param other the name of each node in the list; the server itself is "a"
      */
-    private record State(int underReplicated, boolean isSettled, String nodes, boolean isCatchingUp, String other) {
+    private record State(int underReplicated, boolean isSettled, String nodes, @Nullable Boolean isCatchingUp,
+            String other) {
 
         State(int underReplicated, boolean isSettled, String nodes) {
             this(underReplicated, isSettled, nodes, false, "a");
@@ -51,6 +57,23 @@ final class StatusWaitTest {
 
         assertThat(status.exitCode()).isEqualTo(Failure.CONDITION_FAILED);
         assertThat(status(List.of(unnoticed), "--wait=0").err()).contains("no URL reaches b");
+    }
+
+    @Test
+    @Tag("long")
+    void alsoWaitsForANodeThatItCannotAskAfterALongCopy() throws IOException {
+        List<State> states = new ArrayList<>(Collections.nCopies(16, new State(8, false, "active active active")));
+        states.addAll(List.of(new State(0, true, "active active active", false, "b"), REPLICATED));
+
+        assertThat(status(states, "--wait=600").succeeded()).contains(DONE);
+    }
+
+    @Test
+    void doesNotVouchForANodeOfAnEarlierVersion() throws IOException {
+        Invocation status = status(List.of(new State(0, true, "active active active", null, "a")), "--wait=0");
+
+        assertThat(status.succeeded()).contains("Every slot has its replicas.").doesNotContain(DONE);
+        assertThat(status.err()).contains("version 0.9.0 or later");
     }
 
     @Test
@@ -101,9 +124,9 @@ final class StatusWaitTest {
             switch (exchange.getRequestURI().getPath()) {
                 case "/cluster" -> respond(exchange, 200, """
                         {"cluster": {"name": "test"}, "self": {"name": "a"}, "replicationFactor": 3, "settled": %b,
-                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0},
-                         "catchingUp": %b}
-                        """.formatted(state.isSettled(), state.underReplicated(), state.isCatchingUp()));
+                         "slots": {"total": 8, "active": 8, "underReplicated": %d, "withoutQuorum": 0}%s}
+                        """.formatted(state.isSettled(), state.underReplicated(),
+                        state.isCatchingUp() == null ? "" : ", \"catchingUp\": " + state.isCatchingUp()));
                 case "/cluster/nodes" -> {
                     polls.incrementAndGet();
                     respond(exchange, 200, Stream.of(state.nodes().split(" ", -1))

@@ -16,7 +16,7 @@ import io.kadmos.format.Json;
  * itself knows whether it has fetched the writes that it missed, so the node at each URL is asked.
  *
  * @param gap why some key may lack a copy
- * @param unasked the nodes with slots that have not responded at any URL
+ * @param unasked the nodes with slots that have not responded at any URL, or are too old to know the answer
  */
 record ReplicationWait(ClusterState state, Optional<String> gap, List<String> unasked) {
 
@@ -29,12 +29,16 @@ record ReplicationWait(ClusterState state, Optional<String> gap, List<String> un
     static ReplicationWait await(Nodes nodes, Duration limit, Terminal terminal) {
         long start = System.nanoTime();
         Duration nextReport = Duration.ZERO;
+        Duration uncertainSince = Duration.ZERO;
         // The node at the URL may be the one that has just been started.
         Nodes client = limit.isZero() ? nodes : nodes.retryingRefusals();
         while (true) {
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             ReplicationWait now = read(client);
-            boolean isCertain = now.unasked.isEmpty() || waited.compareTo(DETECTION_TIME) >= 0;
+            if (now.gap.isPresent()) {
+                uncertainSince = waited;
+            }
+            boolean isCertain = now.unasked.isEmpty() || waited.minus(uncertainSince).compareTo(DETECTION_TIME) >= 0;
             if ((now.gap.isEmpty() && isCertain) || waited.compareTo(limit) >= 0) {
                 return now;
             }
@@ -55,7 +59,9 @@ record ReplicationWait(ClusterState state, Optional<String> gap, List<String> un
         Map<String, Boolean> isCatchingUp = new TreeMap<>();
         client.sendOnceToEach(new Request("GET", "/cluster"), response -> {
             Json own = response.jsonWith("self");
-            isCatchingUp.put(own.object("self").text("name"), own.isTrue("catchingUp"));
+            if (own.has("catchingUp")) {
+                isCatchingUp.put(own.object("self").text("name"), own.isTrue("catchingUp"));
+            }
             return own;
         }, (_, _) -> {}); // its node is among the unasked ones, unless it has left the cluster
         return new ReplicationWait(state,

@@ -53,8 +53,9 @@ public final class StatusCommand implements Action {
             throw new Failure("the cluster is unhealthy");
         }
         if (wait != null && !wait.unasked().isEmpty()) {
-            terminal.report("Warning: no URL reaches " + String.join(", ", wait.unasked()) + ". If such a node has just"
-                    + " returned, it may still lack writes; run this command with its URL too.");
+            terminal.report("Warning: no URL reaches " + String.join(", ", wait.unasked()) + " with version 0.9.0 or"
+                    + " later. If such a node has just returned, it may still lack writes; run this command with its"
+                    + " URL too.");
         }
         if (wait != null && !options.isJson) {
             terminal.print("");
