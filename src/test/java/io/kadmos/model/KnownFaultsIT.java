@@ -156,6 +156,16 @@ final class KnownFaultsIT {
                 .startsWith("PUT 201", "LOCK 200", "GET 200", "LOCK 423");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MKCOL", "DELETE", "COPY", "MOVE"})
+    void aRepeatedRequestForAFolderWithoutItsFinalSlashHasOneAuditLine(Kind kind) throws InterruptedException {
+        Step send = new Step.Send(new Request(kind, true, kind == Kind.MKCOL ? "c" : "a",
+                kind.isTransfer() ? "b" : null, null, new Options(Tokens.ADMIN, null, Condition.NONE, kind.name()),
+                false, List.of()));
+        assertThat(run(put("a/x", 1), send, send).subList(1, 3))
+                .allMatch(response -> response.startsWith(kind + " 20"));
+    }
+
     private static List<String> run(Step... steps) throws InterruptedException {
         Run run = new Run(NODE);
         assertThat(run.execute(List.of(steps))).isEmpty();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.http.HttpStatus;
@@ -104,7 +105,7 @@ final class DavWrites {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "MKCOL must not have a body");
         }
         Optional<String> idempotencyKey = RequestHeaders.wellFormedIdempotencyKey(exchange.request());
-        Optional<Written> earlier = folderName(name).flatMap(each -> attempts.ofPut(requester, each, idempotencyKey));
+        Optional<Written> earlier = ofFolder(exchange, name, each -> attempts.ofPut(requester, each, idempotencyKey));
         if (earlier.isPresent()) {
             exchange.written(earlier.get(), HttpServletResponse.SC_CREATED);
             return;
@@ -128,7 +129,7 @@ final class DavWrites {
         requester.principal().requireInFolder(Permission.READ, name);
         Optional<String> idempotencyKey = RequestHeaders.wellFormedIdempotencyKey(exchange.request());
         Optional<Written> earlier = fileName(name).flatMap(each -> attempts.ofDelete(requester, each, idempotencyKey))
-                .or(() -> folderName(name).flatMap(each -> attempts.ofDelete(requester, each, idempotencyKey)));
+                .or(() -> ofFolder(exchange, name, each -> attempts.ofDelete(requester, each, idempotencyKey)));
         if (earlier.isPresent()) {
             exchange.written(earlier.get(), HttpServletResponse.SC_NO_CONTENT);
         } else if (file(requester, name).isPresent()) {
@@ -183,10 +184,9 @@ final class DavWrites {
     /** Responds and returns true if an earlier attempt has transferred a folder or a file of these names. */
     private boolean tryRespondToRepetition(Exchange exchange, Transfer asked, Optional<String> idempotencyKey) {
         Requester requester = exchange.requester();
-        Optional<Written> ofFolder = folderName(asked.source())
-                .flatMap(from -> folderName(asked.destination())
-                        .map(to -> new Transfer(from, to, asked.isMove(), asked.overwrites())))
-                .flatMap(transfer -> attempts.ofTransfer(requester, transfer, idempotencyKey));
+        Optional<Written> ofFolder = ofFolder(exchange, asked.source(), from -> folderName(asked.destination())
+                .map(to -> new Transfer(from, to, asked.isMove(), asked.overwrites()))
+                .flatMap(transfer -> attempts.ofTransfer(requester, transfer, idempotencyKey)));
         if (ofFolder.isPresent()) {
             exchange.written(ofFolder.get(), HttpServletResponse.SC_NO_CONTENT);
             return true;
@@ -196,6 +196,17 @@ final class DavWrites {
                 .flatMap(_ -> attempts.ofPut(requester, asFile(asked.destination()), idempotencyKey));
         ofFile.ifPresent(exchange::stored);
         return ofFile.isPresent();
+    }
+
+    /** Looks for an earlier attempt on the folder of this name. If there is one, the audit line names that folder. */
+    private Optional<Written> ofFolder(Exchange exchange, Key name, Function<Key, Optional<Written>> lookup) {
+        Optional<Key> folder = folderName(name);
+        folder.ifPresent(each -> RequestAudit.name(exchange.request(), each));
+        Optional<Written> earlier = folder.flatMap(lookup);
+        if (earlier.isEmpty()) {
+            RequestAudit.name(exchange.request(), name);
+        }
+        return earlier;
     }
 
     /** A file replaces only an empty folder, because its sender has probably meant to put it into the folder. */
