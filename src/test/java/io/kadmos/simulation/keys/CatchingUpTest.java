@@ -76,6 +76,7 @@ final class CatchingUpTest {
     }
 
     private void assertFullyReplicatedOnceReported(Scenario scenario) {
+        assertThat(written).as("the writes that the other two nodes have acknowledged").hasSizeGreaterThan(100);
         scenario.until(() -> IntStream.range(0, 3)
                 .allMatch(machine -> reportsFullReplication(scenario.join(node(scenario, machine).status()))));
         var placements = written.stream().map(key -> node(scenario, 0).placement(key, Call.within(Scenario.TIMEOUT)))
