@@ -28,7 +28,7 @@ COPY src/main/jvm.options src/main/docker/container.options src/main/docker/trai
 RUN bash train.sh && mkdir /data
 
 FROM eclipse-temurin:25-jre
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Kadmos" \
       org.opencontainers.image.description="A replicated key-value store: a REST gateway in front of an embedded Kademlia node" \
