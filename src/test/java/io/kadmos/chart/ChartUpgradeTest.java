@@ -11,12 +11,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import io.kadmos.testing.ReleasedFiles;
 
 /**
  * Upgrades from released charts. {@code helm upgrade --reuse-values} replaces the chart's {@code values.yaml} with the
@@ -32,9 +33,7 @@ final class ChartUpgradeTest {
     private Path directory;
 
     static List<Path> releasedValues() throws IOException {
-        try (Stream<Path> files = Files.list(RELEASED)) {
-            return files.sorted().toList();
-        }
+        return ReleasedFiles.oldestFirst(RELEASED);
     }
 
     /** Fails for a new value unless the templates treat its absence as its default. */

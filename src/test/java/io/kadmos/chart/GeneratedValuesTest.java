@@ -23,18 +23,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import io.kadmos.testing.ReleasedFiles;
 import io.kadmos.testing.Tool;
 
 /**
  * Sets each value of the chart to null, to empty, and to text that YAML reads as something else. The chart must render
- * valid objects, or refuse the value by its name. It must not refuse what {@link #RELEASED} renders validly.
+ * valid objects, or refuse the value by its name. It must not refuse what the last release renders validly.
  */
 @Tag("long")
 final class GeneratedValuesTest {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final Path VALUES = Path.of("src", "test", "resources", "chart");
-    private static final Path RELEASED = VALUES.resolve("packages").resolve("kadmos-0.8.0.tgz");
     /** A boolean, a number and null, each of which is a valid name in Kubernetes. */
     private static final List<String> NAMES = List.of("on", "123", "null");
     /** A boolean, null, and syntax. Quotes that protect the first two protect a number as well. */
@@ -55,7 +55,7 @@ final class GeneratedValuesTest {
     @BeforeEach
     void copyTheCharts() throws Exception {
         RenderedChart.copyTo(chart("current"));
-        Tool.named("tar").run("-xzf", RELEASED.toString(), "-C",
+        Tool.named("tar").run("-xzf", ReleasedFiles.oldestFirst(VALUES.resolve("packages")).getLast().toString(), "-C",
                 Files.createDirectories(directory.resolve("released/charts")).toString()).succeeded();
         for (String version : List.of("current", "released")) {
             // The library omits hooks, and assumes an old Kubernetes version.

@@ -38,6 +38,7 @@ import io.kadmos.http.TokenFile;
 import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
+import io.kadmos.testing.ReleasedFiles;
 
 /**
  * Tests that the data directory and the backup written by each release open without loss. The release was killed, and
@@ -61,9 +62,7 @@ final class ReleasedDataIT {
     private Path directory;
 
     static List<Path> releases() throws IOException {
-        try (Stream<Path> releases = Files.list(RELEASES)) {
-            return releases.sorted().toList();
-        }
+        return ReleasedFiles.oldestFirst(RELEASES);
     }
 
     static List<Path> releasesBeforeValueFiles() {

@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.ProcessCluster;
+import io.kadmos.testing.ReleasedFiles;
 import io.kadmos.testing.Tool;
 
 /** Operates the chart with Helm 3 and 4 on a real Kubernetes control plane, as its README describes. */
@@ -117,10 +118,8 @@ final class ControlPlaneIT {
     }
 
     static List<Arguments> releasedCharts() throws IOException {
-        try (Stream<Path> charts = Files.list(RELEASED)) {
-            return charts.sorted()
-                    .flatMap(chart -> Stream.of("helm3", "helm4").map(helm -> Arguments.of(helm, chart))).toList();
-        }
+        return ReleasedFiles.oldestFirst(RELEASED).stream()
+                .flatMap(chart -> Stream.of("helm3", "helm4").map(helm -> Arguments.of(helm, chart))).toList();
     }
 
     /** The first release with the older Helm, and the last release with the newer one. */

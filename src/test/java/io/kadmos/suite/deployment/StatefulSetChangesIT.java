@@ -49,7 +49,7 @@ final class StatefulSetChangesIT {
         }
     }
 
-    /** The released chart lists the variable twice, and a patch that removes one entry removes both. */
+    /** The chart of 0.8.0 lists the variable twice, and a patch that removes one entry removes both. */
     @Test
     void anUpgradeKeepsAVariableThatOverridesOneOfTheChart() throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, "helm3");
