@@ -78,8 +78,9 @@ volumeMounts:
 
 {{/*
 The node's settings and extraEnvVars, with each name once. A later variable replaces an earlier one, and can include
-its text as $(NAME), which is how Kubernetes treats a repeated name. A name that the running StatefulSet has twice stays
-repeated, because the patch that removes one entry would remove both.
+its text as $(NAME), which is how Kubernetes treats a repeated name. If only the kubelet knows that text, the earlier
+variable stays under another name. A name that the running StatefulSet has twice stays repeated, because the patch that
+removes one entry would remove both.
 */}}
 {{- define "kadmos.variables" -}}
 {{- $staysRepeated := dict -}}
@@ -92,16 +93,34 @@ repeated, because the patch that removes one entry would remove both.
 {{- end -}}
 {{- end -}}
 {{- $variables := list -}}
-{{- range $variable := concat (include "kadmos.environment" . | fromYamlArray) (default list .Values.extraEnvVars) -}}
-{{- $others := list -}}
-{{- range $variables -}}
-{{- if or (ne .name $variable.name) (get $staysRepeated .name) -}}
-{{- $others = append $others . -}}
-{{- else if and (kindIs "string" .value) (kindIs "string" $variable.value) -}}
-{{- $variable = dict "name" .name "value" (replace (printf "$(%s)" .name) .value $variable.value) -}}
+{{- $all := concat (include "kadmos.environment" . | fromYamlArray) (default list .Values.extraEnvVars | deepCopy) -}}
+{{- range $index, $variable := $all -}}
+{{- /* The variables that see this one: those after it, up to its replacement. */ -}}
+{{- $readers := list -}}
+{{- $isReplaced := false -}}
+{{- range slice $all (add1 $index) -}}
+{{- if not $isReplaced -}}
+{{- $readers = append $readers . -}}
+{{- $isReplaced = eq .name $variable.name -}}
 {{- end -}}
 {{- end -}}
-{{- $variables = append $others $variable -}}
+{{- if or (not $isReplaced) (get $staysRepeated .name) -}}
+{{- $variables = append $variables . -}}
+{{- else -}}
+{{- $reference := printf "$(%s)" .name -}}
+{{- $text := default "" .value | toString -}}
+{{- if and .valueFrom (contains $reference (toJson $readers)) -}}
+{{- $alias := printf "REPLACED_%d_%s" $index .name -}}
+{{- $variables = append $variables (dict "name" $alias "valueFrom" .valueFrom) -}}
+{{- $text = printf "$(%s)" $alias -}}
+{{- end -}}
+{{- range $readers -}}
+{{- if kindIs "string" .value -}}
+{{- /* "$$" is an escaped dollar sign, which begins no reference. */ -}}
+{{- $_ := set . "value" (.value | replace "$$" "\x00" | replace $reference $text | replace "\x00" "$$") -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 {{- toYaml $variables -}}
 {{- end }}

@@ -80,9 +80,12 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The storage class of a claim. As in other charts, "-" means no class, for a volume that was created by hand. */}}
+{{/*
+The storage class of a claim. As in other charts, "-" means no class, for a volume that was created by hand.
+Charts before 0.9.0 needed '""' for that, so the value may have quotes of its own.
+*/}}
 {{- define "kadmos.storageClassName" -}}
-storageClassName: {{ eq . "-" | ternary "" . | quote }}
+storageClassName: {{ eq . "-" | ternary "" . | trimAll "\"'" | quote }}
 {{- end }}
 
 {{- define "kadmos.serviceAccountName" -}}

@@ -15,6 +15,7 @@ import io.kubernetes.client.openapi.models.V1Service;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,9 +122,31 @@ final class ChartConventionsTest {
     }
 
     @Test
-    void aDashMeansNoStorageClass() throws IOException {
+    void aReplacedVariableStaysTheSourceOfThoseThatReferToIt() throws IOException {
+        RenderedChart chart = render("""
+                javaOptions: -Xss1m
+                extraEnvVars:
+                  - {name: BETWEEN, value: $(KADMOS_NODE_ZONE) $(JAVA_TOOL_OPTIONS) $$(JAVA_TOOL_OPTIONS)}
+                  - {name: KADMOS_NODE_ZONE, value: eu-$(KADMOS_NODE_ZONE)}
+                  - {name: JAVA_TOOL_OPTIONS, value: -ea}
+                """);
+        List<V1EnvVar> all = chart.node().getEnv();
+        List<String> sources = all.stream().filter(each -> String.valueOf(each.getValueFrom()).contains("/zone"))
+                .map(V1EnvVar::getName).toList();
+        assertThat(sources).hasSize(1);
+        String source = sources.getFirst();
+        assertThat(all).map(V1EnvVar::getName).doesNotHaveDuplicates().containsSubsequence(source, "BETWEEN",
+                "KADMOS_NODE_ZONE");
+        assertThat(chart.setting("KADMOS_NODE_ZONE")).isEqualTo("eu-$(" + source + ")");
+        assertThat(chart.setting("BETWEEN")).isEqualTo("$(" + source + ") -Xss1m $$(JAVA_TOOL_OPTIONS)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'-'", "'\"\"'", "\"''\""})
+    void aDashOrEmptyQuotesMeanNoStorageClass(String none) throws IOException {
         RenderedChart chart = render(
-                "{persistence: {storageClass: '-'}, backup: {enabled: true, persistence: {storageClass: '-'}}}");
+                "{persistence: {storageClass: %s}, backup: {enabled: true, persistence: {storageClass: %s}}}"
+                        .formatted(none, none));
         assertThat(chart.statefulSet().getSpec().getVolumeClaimTemplates().getFirst().getSpec().getStorageClassName())
                 .isEmpty();
         assertThat(chart.one(V1PersistentVolumeClaim.class, "kadmos-backup").getSpec().getStorageClassName()).isEmpty();
