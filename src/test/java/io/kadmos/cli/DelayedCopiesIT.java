@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,6 +138,23 @@ final class DelayedCopiesIT {
 
         assertThat(hasChanged).isTrue();
         assertThat(value("raced")).isEqualTo("v");
+    }
+
+    @Test
+    void anImportSkipsAKeyThatChangesAfterEveryComparison() throws IOException {
+        put("hot", "old");
+        AtomicInteger changes = new AtomicInteger();
+        proxy.use(exchange -> {
+            if (exchange.is("PUT /kv/hot") && changes.incrementAndGet() < 100) { // lets an endless import end
+                put("hot", "meanwhile");
+            }
+            exchange.forward();
+        });
+
+        Invocation result = run("import", file(line("hot", "v") + line("calm", "v")), "--overwrite", "--skip");
+
+        assertThat(result.succeeded()).contains("Imported 1 keys", "skipped 1");
+        assertThat(result.err()).contains("\"hot\": other clients keep changing it");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.kadmos.cli.common.Terminal;
 final class ImportPass {
 
     private static final int BATCH_KEYS = 500;
+    private static final int MAX_ATTEMPTS = 16;
 
     private final ImportRequests requests;
     private final Terminal terminal;
@@ -69,11 +70,13 @@ final class ImportPass {
     }
 
     private void flush() {
-        while (!batch.isEmpty()) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && !batch.isEmpty(); attempt++) {
             List<ImportEntry> entries = List.copyOf(batch);
             batch.clear();
             send(entries);
         }
+        batch.forEach(entry -> skip(entry, "other clients keep changing it; stop them, and repeat the import"));
+        batch.clear();
         batchKeys.clear();
         batchBytes = 0;
     }
