@@ -121,6 +121,10 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
 
     @Override
     public SocketState service(SocketWrapperBase<?> connection) throws IOException {
+        // Tomcat caches the address when it is first read, and cannot read it once the connection is closed.
+        if (connection.getRemoteAddr() == null) {
+            return SocketState.CLOSED;
+        }
         servingSinceNanos = System.nanoTime();
         thread = Thread.currentThread();
         watch.began(connection, this);

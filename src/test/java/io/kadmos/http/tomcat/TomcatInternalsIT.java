@@ -75,6 +75,18 @@ final class TomcatInternalsIT {
     }
 
     @Test
+    void aRequestKeepsItsClientAddressAfterItsConnectionIsClosed() throws IOException {
+        CompletableFuture<String> address = new CompletableFuture<>();
+        handler = (request, _) -> {
+            ((WatchedConnection) request.getAttribute(ServedConnection.ATTRIBUTE)).close();
+            address.complete(request.getRemoteAddr());
+        };
+        try (Socket client = send(GET)) {
+            assertThat(address).succeedsWithin(TIMEOUT).isEqualTo(client.getLocalAddress().getHostAddress());
+        }
+    }
+
+    @Test
     void parserStateIdentifiesTheError() throws IOException {
         String large = "a".repeat(16 << 10);
         assertThat(exchange("GET /" + large + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414");
