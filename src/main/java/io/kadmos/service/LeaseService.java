@@ -3,6 +3,7 @@ package io.kadmos.service;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -41,20 +42,22 @@ import io.kadmos.service.value.Lease;
 @Component
 public final class LeaseService {
 
-    /** A release starts again only if the lock was renewed between its read and its delete. */
+    /** A request starts again only if the lock was written between its read and its own write. */
     private static final int MAX_ATTEMPTS = 16;
 
     private final LockService locks;
     private final KeyOperations store;
     private final Results results;
-    private final ReadThenWrite releases;
+    private final ReadThenWrite checkedWrites;
+    private final ClusterService cluster;
     private final RandomGenerator random = new SecureRandom();
 
-    LeaseService(LockService locks, KeyOperations store, GatewaySettings settings) {
+    LeaseService(LockService locks, KeyOperations store, ClusterService cluster, GatewaySettings settings) {
         this.locks = locks;
         this.store = store;
         this.results = new Results(settings.maxValueBytes());
-        this.releases = new ReadThenWrite(store, MAX_ATTEMPTS);
+        this.cluster = cluster;
+        this.checkedWrites = new ReadThenWrite(store, MAX_ATTEMPTS);
     }
 
     /** The result of an acquisition, and the lease that the client has if the result is a success. */
@@ -111,14 +114,31 @@ public final class LeaseService {
     public Written renew(Requester requester, Key key, Lease lease, Duration timeToLive, Conditions conditions)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
-            WriteOutcome outcome = store
-                    .write(new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.RENEW,
-                            new WriteOptions(conditions, Optional.empty(), timeToLive),
-                            new ClientWrite.Apply(new Renew(lease))));
+            Requester holder = requester.whileAllowed(Action.UPDATE, key);
+            boolean isAfterPause = holder.isAbandoned().getAsBoolean();
+            ClientWrite renewal = new ClientWrite(isAfterPause ? holder.until(() -> false) : holder, key,
+                    ClientWrite.Kind.RENEW, new WriteOptions(conditions, Optional.empty(), timeToLive),
+                    new ClientWrite.Apply(new Renew(lease)));
+            WriteOutcome outcome = isAfterPause ? extend(renewal, lease, timeToLive) : store.write(renewal);
             if (outcome instanceof Refused) {
                 throw lost();
             }
             return results.written(outcome, true);
+        });
+    }
+
+    /**
+     * Applies a renewal that its client may have abandoned, unless it would move the expiry back. The TTL starts with
+     * the write, so a further pause after the comparison only makes the new expiry later.
+     */
+    private WriteOutcome extend(ClientWrite renewal, Lease lease, Duration timeToLive) throws IOException {
+        return checkedWrites.run(renewal.requester(), renewal.key(), renewal.options().conditions(), found -> {
+            Instant expiry = found.filter(value -> lease.isOn(value.body())).orElseThrow(LeaseService::lost)
+                    .expiresAt();
+            if (expiry == null || cluster.time().plus(timeToLive).isBefore(expiry)) {
+                throw Outcomes.afterPause();
+            }
+            return unchanged -> store.write(renewal.with(unchanged));
         });
     }
 
@@ -129,7 +149,7 @@ public final class LeaseService {
                     ClientWrite.Kind.RELEASE,
                     new WriteOptions(conditions, Optional.of(lease.text()), null), new ClientWrite.Delete());
             // The end of the lease takes precedence over the client's conditions, so each read evaluates both.
-            return results.written(releases.run(delete.requester(), key, Conditions.NONE,
+            return results.written(checkedWrites.run(delete.requester(), key, Conditions.NONE,
                     found -> release(delete, found.filter(value -> lease.isOn(value.body())))), true);
         });
     }

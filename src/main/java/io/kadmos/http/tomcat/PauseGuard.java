@@ -2,6 +2,7 @@ package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,6 +15,7 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.http.common.Endpoint;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.ProblemWriter;
@@ -49,7 +51,7 @@ final class PauseGuard implements WebServerFactoryCustomizer<TomcatServletWebSer
             public void invoke(Request request, Response response) throws IOException, ServletException {
                 long arrivalNanos = request.getCoyoteRequest().getStartTimeNanos();
                 BooleanSupplier isAbandoned = () -> pauses.isAbandoned(arrivalNanos);
-                if (isWrite(request) && isAbandoned.getAsBoolean()) {
+                if (isWrite(request) && isAbandoned.getAsBoolean() && !isRenewal(request)) {
                     problems.write(Outcomes.afterPause(), request, response);
                 } else {
                     request.setAttribute(ServedConnection.ABANDONED, isAbandoned);
@@ -61,6 +63,11 @@ final class PauseGuard implements WebServerFactoryCustomizer<TomcatServletWebSer
 
     private static boolean isWrite(Request request) {
         return !READS.contains(request.getMethod()) && !MAY_ONLY_READ.contains(request.getRequestURI());
+    }
+
+    /** Whether a renewal is harmless depends on its lock, so the lease service decides. */
+    private static boolean isRenewal(Request request) {
+        return Endpoint.of(request).equals(Optional.of(Endpoint.RENEW_LEASE));
     }
 
     @Override

@@ -43,7 +43,7 @@ final class ThawedNodeIT {
     }
 
     @Test
-    void executesNoAbandonedWrite(@TempDir Path directory) throws Exception {
+    void executesNoAbandonedWriteExceptAHarmlessRenewal(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
                 ProcessCluster.LONG_DEADLINE).withFewSlots()) {
             cluster.form();
@@ -57,7 +57,15 @@ final class ThawedNodeIT {
                 Socket running = send(port(alice.address()), BATCH, first, first.length() + second.length());
                 await().atMost(TIMEOUT).until(() -> bob.get("started").statusCode() == 200);
 
+                String renewal = "POST /kv/lock?renew=" + bob.post("/kv/lock?lock&lease&ttl=1h", "holder").headers()
+                        .firstValue("Kadmos-Lease").orElseThrow();
+
                 alice.pause();
+                // The signal takes a moment, and a connection that the node accepts meanwhile would time out.
+                await().atMost(TIMEOUT).until(() -> bob.cluster("/nodes").toString().contains("\"suspect\""));
+                Socket extending = send(port(alice.address()), renewal + "&ttl=1h HTTP/1.1", "");
+                Socket shortening = send(port(alice.address()), renewal + "&ttl=1ms HTTP/1.1", "");
+                Socket ended = send(port(alice.address()), renewal.replace("lock", "deleted") + "&ttl=1h HTTP/1.1", "");
                 write(running, second);
                 List<Socket> direct = sendWrites(port(alice.address()));
                 sendWrites(proxy.port());
@@ -66,6 +74,9 @@ final class ThawedNodeIT {
                 Thread.sleep(FREEZE);
                 alice.resume();
 
+                assertThat(response(extending)).startsWith("HTTP/1.1 200");
+                assertThat(response(shortening)).contains("503", "has been paused");
+                assertThat(response(ended)).contains("lock-lost");
                 for (Socket socket : direct) {
                     assertThat(response(socket)).contains("503", "has been paused", "\"outcome\":\"not-applied\"");
                 }
@@ -81,6 +92,7 @@ final class ThawedNodeIT {
     private List<Socket> sendWrites(int port) throws IOException {
         return List.of(send(port, "PUT /kv/key HTTP/1.1\r\nIdempotency-Key: " + port, "v0"),
                 send(port, "PUT /kv/deleted HTTP/1.1", "v0"), send(port, "DELETE /dav/folder/ HTTP/1.1", ""),
+                send(port, "POST /kv/deleted?lock&lease&ttl=1h HTTP/1.1", "holder"),
                 send(port, BATCH, "{\"delete\":\"key\"}\n"),
                 send(port, "POST /txn HTTP/1.1", "{\"then\":[{\"delete\":\"key\"}]}"));
     }
