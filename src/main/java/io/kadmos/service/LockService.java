@@ -166,10 +166,17 @@ public final class LockService {
         }
         ClientWrite delete = new ClientWrite(requester.whileAllowed(isForced ? Action.DELETE : Action.UPDATE, key), key,
                 ClientWrite.Kind.UNLOCK, options, new ClientWrite.Delete());
-        WriteOutcome outcome = store.anyEarlierOutcome(delete);
+        WriteOutcome outcome = store.earlierUnchanged(delete);
         if (outcome == null) {
-            outcome = releases.run(requester, key, options.conditions(),
-                    found -> isForced ? forcedRelease(delete, found) : releaseByHolder(delete, claim, found));
+            outcome = releases.run(requester, key, options.conditions(), found -> {
+                WriteOutcome earlier = found.isPresent() && isReleasable(delete, claim, found.get())
+                        ? null
+                        : store.earlierOutcome(delete);
+                if (earlier != null) {
+                    return _ -> earlier;
+                }
+                return isForced ? forcedRelease(delete, found) : releaseByHolder(delete, claim, found);
+            });
         }
         if (outcome instanceof Refused(Result refusal)) {
             return reserve(requester, refusal);
@@ -179,6 +186,17 @@ public final class LockService {
             requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
         }
         return reserve(requester, new Done(written));
+    }
+
+    /** Whether the request will send its delete, which recognizes a repetition without the disk space of a lookup. */
+    private boolean isReleasable(ClientWrite delete, Bytes claim, Read.Value found) throws IOException {
+        Body stored = found.body();
+        if (claim.length() == 0) {
+            return !states.isState(stored, delete.requester());
+        }
+        return delete.options().conditions().hold(Optional.of(found.version()))
+                && (Marks.isLock(stored) || delete.requester().principal().allows(Permission.DELETE, delete.key()))
+                && !Manifest.isIn(stored) && isSameHolder(claim, stored.value());
     }
 
     private ReadThenWrite.Step forcedRelease(ClientWrite delete, Optional<Read.Value> found) throws IOException {

@@ -123,16 +123,21 @@ final class DavWrites {
         }
     }
 
-    /** An earlier attempt may have deleted a file or a folder, whichever has the name now. */
+    /**
+     * An earlier attempt may have deleted a file or a folder, whichever has the name now. The delete of an existing
+     * file recognizes its own repetition, and unlike a lookup it needs no disk space.
+     */
     void delete(Exchange exchange, Key name) throws IOException {
         Requester requester = exchange.requester();
         requester.principal().requireInFolder(Permission.READ, name);
         Optional<String> idempotencyKey = RequestHeaders.wellFormedIdempotencyKey(exchange.request());
-        Optional<Written> earlier = fileName(name).flatMap(each -> attempts.ofDelete(requester, each, idempotencyKey))
+        boolean isFile = file(requester, name).isPresent();
+        Optional<Written> earlier = fileName(name).filter(_ -> !isFile)
+                .flatMap(each -> attempts.ofDelete(requester, each, idempotencyKey))
                 .or(() -> ofFolder(exchange, name, each -> attempts.ofDelete(requester, each, idempotencyKey)));
         if (earlier.isPresent()) {
             exchange.written(earlier.get(), HttpServletResponse.SC_NO_CONTENT);
-        } else if (file(requester, name).isPresent()) {
+        } else if (isFile) {
             WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
             exchange.written(folders.values().delete(requester, name, options), HttpServletResponse.SC_NO_CONTENT);
         } else {

@@ -86,7 +86,10 @@ public final class KeyOperations {
         return outcome;
     }
 
-    /** The outcome of a write if its idempotency key was already applied, or that is unknown; otherwise null. */
+    /**
+     * The outcome of a write if its idempotency key was already applied, or that is unknown; otherwise null. The lookup
+     * stores the key's value again (protocol.md R10), so it must not precede a delete that a full disk has to allow.
+     */
     public @Nullable WriteOutcome earlierOutcome(ClientWrite write) {
         if (write.options().idempotencyKey().isEmpty()) {
             return null;
