@@ -21,6 +21,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.SimulationOptions;
@@ -156,26 +157,37 @@ public final class RetryScenarios {
         });
     }
 
-    /** The slot is sealed between the promises for a new key and its ACCEPT. */
-    public static Ending createdAcrossEpochs(long seed) {
+    /**
+     * The slot is sealed between the promises for a new key and its ACCEPT. The gateway cannot always resolve such a
+     * write, and its client then repeats it with the same idempotency key (protocol.md R12).
+     */
+    public static Ending createdAcrossEpochs(long seed, int retries) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 4), script -> {
             List<CompletableFuture<WriteOutcome>> writes = new ArrayList<>();
             script.slowNetwork(SLOW_DATAGRAMS);
             script.drain(3);
             while (!hasLeft(3).isTrueIn(script) && writes.size() < 4_000) {
-                Mutation put = new Mutation(OpId.once(writes.size()), Conditions.NONE,
-                        new Mutation.Effect.Put(Scenario.body("value"), null));
-                writes.add(script.machine(writes.size() % 3).node().orElseThrow().write(Key.of("new-" + writes.size()),
-                        put, Call.within(Duration.ofSeconds(10))));
+                writes.add(create(script, writes.size(), retries));
                 script.pass(Duration.ofMillis(5));
             }
             script.expect(hasLeft(3));
             List<WriteOutcome> failed = writes.stream().map(script::reply)
-                    .filter(outcome -> !(outcome instanceof Written)).toList();
+                    .filter(outcome -> !(outcome instanceof Written written && written.applied().created())).toList();
             if (!failed.isEmpty()) {
                 script.contradict(failed.size() + " of " + writes.size() + " writes end like " + failed.getFirst());
             }
         });
+    }
+
+    private static CompletableFuture<WriteOutcome> create(ScriptedScenario script, int number, int retries) {
+        Mutation put = new Mutation(new OpId(1, number), Conditions.NONE,
+                new Mutation.Effect.Put(Scenario.body("value"), null));
+        return script.machine(number % 3).node().orElseThrow().write(Key.of("new-" + number), put,
+                Call.within(Duration.ofSeconds(10)))
+                .thenCompose(outcome -> retries > 0 && outcome instanceof OutcomeUnknown unknown
+                        && unknown.cause() == OutcomeUnknown.Cause.RECONFIGURED
+                                ? create(script, number, retries - 1)
+                                : CompletableFuture.completedFuture(outcome));
     }
 
     /** A node restarts with its clock set to the exact time of an earlier write. */
