@@ -11,4 +11,9 @@ public interface Seeds {
 
     /** Resolves every configured name to all its current addresses. The callback runs on the event loop. */
     void resolve(Consumer<List<Endpoint>> found);
+
+    /** The configured names that had no address at the latest attempt. */
+    default List<String> unresolved() {
+        return List.of();
+    }
 }

@@ -2,13 +2,16 @@ package io.kadmos.platform.net;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.EventLoop;
@@ -22,10 +25,15 @@ import io.kadmos.dht.runtime.Seeds;
 public final class DnsSeeds implements Seeds {
 
     private static final Logger LOG = LoggerFactory.getLogger(DnsSeeds.class);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
     private final List<SeedAddress> addresses;
     private final EventLoop loop;
     private final List<Consumer<List<Endpoint>>> waiting = new ArrayList<>();
+    private List<String> unresolved = List.of();
+    private @Nullable Duration loggedAt;
+
+    private record Resolution(List<Endpoint> endpoints, List<String> unresolved) {}
 
     /** Seeds that are resolved at each call. */
     public DnsSeeds(List<SeedAddress> addresses, EventLoop loop) {
@@ -39,19 +47,31 @@ public final class DnsSeeds implements Seeds {
         waiting.add(found);
         if (waiting.size() == 1) {
             Thread.ofVirtual().name("seeds").start(() -> {
-                List<Endpoint> endpoints = resolveAll();
-                loop.execute(() -> complete(endpoints));
+                Resolution resolution = resolveAll();
+                loop.execute(() -> complete(resolution));
             });
         }
     }
 
-    private void complete(List<Endpoint> endpoints) {
-        List<Consumer<List<Endpoint>>> callbacks = List.copyOf(waiting);
-        waiting.clear();
-        callbacks.forEach(each -> each.accept(endpoints));
+    @Override
+    public List<String> unresolved() {
+        return unresolved;
     }
 
-    private List<Endpoint> resolveAll() {
+    private void complete(Resolution resolution) {
+        unresolved = resolution.unresolved;
+        if (!unresolved.isEmpty() && (loggedAt == null || loop.uptime().minus(loggedAt).compareTo(LOG_INTERVAL) >= 0)) {
+            loggedAt = loop.uptime();
+            LOG.atLevel(resolution.endpoints.isEmpty() ? Level.WARN : Level.INFO)
+                    .log("cannot resolve the seeds {}; if this lasts, check kadmos.peer.seeds and DNS", unresolved);
+        }
+        List<Consumer<List<Endpoint>>> callbacks = List.copyOf(waiting);
+        waiting.clear();
+        callbacks.forEach(each -> each.accept(resolution.endpoints));
+    }
+
+    private Resolution resolveAll() {
+        List<String> failed = new ArrayList<>();
         SequencedSet<Endpoint> endpoints = new LinkedHashSet<>();
         for (SeedAddress each : addresses) {
             try {
@@ -60,8 +80,9 @@ public final class DnsSeeds implements Seeds {
                 }
             } catch (UnknownHostException e) {
                 LOG.debug("cannot resolve seed {}: {}", each, e.getMessage());
+                failed.add(each.toString());
             }
         }
-        return List.copyOf(endpoints);
+        return new Resolution(List.copyOf(endpoints), List.copyOf(failed));
     }
 }
