@@ -112,6 +112,6 @@ public final class NodeAccess {
         if (!node.isOn(Feature.STORED_ACCESS)) {
             throw new IllegalStateException("stored tokens and policies are not on");
         }
-        return node.operate(_ -> AccessOutcome.NOT_APPLIED, change);
+        return node.change(_ -> AccessOutcome.NOT_APPLIED, change);
     }
 }

@@ -1,5 +1,6 @@
 package io.kadmos.dht.node;
 
+import java.util.List;
 import java.util.Optional;
 
 import io.kadmos.dht.membership.MembershipStatus;
@@ -14,7 +15,8 @@ final class ReadinessRule {
     static final Readiness ROLLED_BACK = new Readiness(Reason.ROLLED_BACK, "the disk was rolled back to an"
             + " earlier state than other nodes have seen, or was force-removed, so it may lack acknowledged writes and"
             + " this node serves none of its slots; while the other nodes are ready, stop this node, empty its data"
-            + " directory and restart it: it joins as a new member and receives its data from the other nodes");
+            + " directory and restart it: it joins as a new member and receives its data from the other nodes; if they"
+            + " cannot become ready, keep the directory, and see docs/recovery.md#restoring-volume-snapshots");
 
     /** The node is ready, but its disk is above the high watermark. */
     static final Readiness DISK_FULL = new Readiness(Reason.STORAGE_FULL, "disk usage is above"
@@ -39,6 +41,15 @@ final class ReadinessRule {
             + " other nodes");
 
     private ReadinessRule() {}
+
+    /** Names the seeds without an address first, if they can explain why this node lacks other nodes. */
+    static Readiness withUnresolvedSeeds(Readiness judged, List<String> seeds) {
+        if (seeds.isEmpty() || !List.of(Reason.FORMING, Reason.JOINING, Reason.ISOLATED).contains(judged.reason())) {
+            return judged;
+        }
+        return new Readiness(judged.reason(), "these names in kadmos.peer.seeds do not resolve, so check them and DNS"
+                + " first: " + String.join(", ", seeds) + "; " + judged.message());
+    }
 
     /** The readiness of a node with an unhealthy disk; empty if the disk is healthy. */
     static Optional<Readiness> disk(WatchedDisk.Health health) {

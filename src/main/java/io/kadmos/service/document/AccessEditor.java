@@ -191,7 +191,8 @@ public final class AccessEditor {
 
     private static Problem unreachable() {
         return Outcomes.notApplied(NotApplied.Reason.TIMED_OUT).withDetail(
-                "a slot that stores the tokens and policies is unavailable; see kadmos status and /cluster/damaged");
+                "a slot that stores the tokens and policies is unavailable, or the cluster has rejected the disk"
+                        + " of this node; see kadmos status and /cluster/damaged");
     }
 
     private static Problem unknown() {

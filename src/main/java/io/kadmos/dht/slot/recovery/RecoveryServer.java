@@ -47,7 +47,10 @@ public final class RecoveryServer {
     private Response survey(Slot first) {
         if (table.trust().isContradicted()) {
             return new Response.Disagrees("its disk was rolled back, or a copy of it is in use,"
-                    + " so it is not trusted");
+                    + " so it is not trusted; start that node from its original disk; only if the originals of a"
+                    + " majority are gone, follow docs/recovery.md#restoring-volume-snapshots, which can lose"
+                    + " acknowledged writes: copy the volumes, stop the rolled-back nodes, read the preview,"
+                    + " and recover");
         }
         List<SlotSurvey> known = IntStream.range(first.index(), first.index() + Request.MAX_BATCH)
                 .filter(index -> index < table.space().count()).mapToObj(Slot::new)
