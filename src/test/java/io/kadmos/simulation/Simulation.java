@@ -13,6 +13,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.simulation.checkers.Attempt;
 import io.kadmos.simulation.checkers.Attempt.Outcome;
+import io.kadmos.simulation.checkers.History;
 import io.kadmos.simulation.checkers.LinearizabilityChecker;
 import io.kadmos.simulation.checkers.LinearizabilityChecker.Verdict;
 import io.kadmos.simulation.clients.AccessClients;
@@ -326,19 +327,25 @@ public final class Simulation {
         }
     }
 
-    private Report judge() {
-        cluster.nodes().releases().checkFormats();
-        transactions.history().judge();
-        backups.judge();
-        locks.judge(cluster.expiryWindow(certainFrom));
-        LinearizabilityChecker checker = new LinearizabilityChecker(cluster.expiryWindow(certainFrom));
-        for (Key key : workload.history().keys()) {
-            switch (checker.check(workload.history().of(key), cluster.invariants().traces(key))) {
+    private void checkHistory(Cluster of, History history, long timeKnownFrom) {
+        LinearizabilityChecker checker = new LinearizabilityChecker(of.expiryWindow(timeKnownFrom));
+        for (Key key : history.keys()) {
+            switch (checker.check(history.of(key), of.invariants().traces(key))) {
                 case Verdict.Linearizable() -> {}
                 case Verdict.Violated(var why) -> world.findings().add(key, "not linearizable: " + why);
                 case Verdict.TooHard(var why) -> world.findings().add(key, NOT_CHECKED + why);
             }
         }
+    }
+
+    private Report judge() {
+        cluster.nodes().releases().checkFormats();
+        transactions.history().judge();
+        backups.judge();
+        locks.judge(cluster.expiryWindow(certainFrom));
+        checkHistory(cluster, workload.history(), certainFrom);
+        nemesis.secondCluster()
+                .ifPresent(second -> checkHistory(second.cluster(), second.workload().history(), Attempt.NEVER));
         @Nullable Key key = world.findings().key();
         List<Attempt> attempts = key == null ? List.of() : new ArrayList<>(workload.history().of(key));
         String timeline = world.findings().isEmpty() ? "" : world.timeline().with(attempts);

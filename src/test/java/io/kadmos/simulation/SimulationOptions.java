@@ -156,6 +156,13 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
                 250, false, Duration.ofMillis(400), LARGE_CACHE, false, Topology.NEAREST);
     }
 
+    /** Nodes of a second cluster keep taking addresses, while machines join and datagrams are lost. */
+    public static SimulationOptions besideSecondCluster(long seed) {
+        return new SimulationOptions(seed, USUAL_COPIES, 1, USUAL_COPIES, FEW_SLOTS,
+                EnumSet.of(Fault.SECOND_CLUSTER, Fault.LOSS, Fault.JOINS), true, 4, 300, false, Duration.ofMillis(500),
+                LARGE_CACHE, false, Topology.NEAREST);
+    }
+
     public boolean has(Fault fault) {
         return faults.contains(fault);
     }
@@ -212,6 +219,9 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
         }
         if (new SplittableRandom(seed ^ 0x6c6f6e67L).nextInt(6) == 0) {
             faults.add(Fault.LONG_PARTITIONS);
+        }
+        if (new SplittableRandom(seed ^ 0x7365636f6e64L).nextInt(5) == 0) {
+            faults.add(Fault.SECOND_CLUSTER);
         }
         if (faults.contains(Fault.DISK_COPIES)) {
             faults.remove(Fault.TWO_VERSIONS); // a copy on an older release hears no peer and serves nothing

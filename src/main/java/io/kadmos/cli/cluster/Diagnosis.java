@@ -3,7 +3,9 @@ package io.kadmos.cli.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
+import io.kadmos.cli.common.Terminal;
 import io.kadmos.format.Json;
 
 /**
@@ -33,6 +35,7 @@ record Diagnosis(ClusterState state) {
         if (withoutQuorum() > 0) {
             problems.add(quorumLoss());
         }
+        foreign().filter(this::displacesMember).map(Diagnosis::foreignAdvice).forEach(problems::add);
         silent().forEach(name -> problems.add(name + " does not respond. " + startAdvice() + removalAdvice(name)));
         unlisted().forEach(id -> problems.add("node " + id + " holds slots, but has not responded since "
                 + state.self() + " started. " + startAdvice()));
@@ -63,6 +66,7 @@ record Diagnosis(ClusterState state) {
                     + " nodes so that the cluster survives the loss of one.");
         }
         state.nodes().forEach(node -> warnings.addAll(new NodeSpace(node).warnings()));
+        foreign().filter(node -> !displacesMember(node)).map(Diagnosis::foreignAdvice).forEach(warnings::add);
         Json placement = state.cluster().object("placement");
         if (placement.has("warning")) {
             warnings.add(placement.text("warning"));
@@ -85,6 +89,22 @@ record Diagnosis(ClusterState state) {
             gaps.add("data is moving.");
         }
         return gaps.stream().findFirst();
+    }
+
+    private Stream<Json> foreign() {
+        return state.cluster().list("foreignNodes", Json.class).stream();
+    }
+
+    private boolean displacesMember(Json foreign) {
+        return !unlisted().isEmpty() || silent().contains(foreign.text("name"));
+    }
+
+    private static String foreignAdvice(Json node) {
+        return "the process " + Terminal.escape(node.text("name")) + " at " + node.text("address") + " belongs to"
+                + " another cluster with the same name and secret, so it is ignored. If it should be in this cluster,"
+                + " back up the keys that were written through it, correct kadmos.peer.seeds and"
+                + " kadmos.cluster.initial-members, and restart it with an empty data directory. Otherwise, give its"
+                + " cluster another secret.";
     }
 
     private String quorumLoss() {

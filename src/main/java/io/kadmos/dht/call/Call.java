@@ -5,6 +5,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.record.DiskId;
+
 /**
  * Per-request options for a call to another node. The timeout starts when the request is sent on the event loop.
  *
@@ -15,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param isBulk whether the call is one of many writes that should wait for a busy replica (protocol.md R28)
  * @param isAbandoned ends the deadline of a client's write early. A paused machine may stop the monotonic clock, and a
  *     pause may come before the event loop receives the call, so the timeout alone does not (protocol.md G7)
+ * @param voter the disk that the responder must have; null if any disk will do (protocol.md W18)
  */
 public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction, boolean isBulk,
-        BooleanSupplier isAbandoned) {
+        BooleanSupplier isAbandoned, @Nullable DiskId voter) {
 
     /** The timeout is required. */
     public Call {
@@ -26,7 +29,7 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that this node initiates, with an optional trace. */
     public Call(Duration timeout, @Nullable RequestTrace trace) {
-        this(timeout, trace, false, false, () -> false);
+        this(timeout, trace, false, false, () -> false, null);
     }
 
     /** An untraced call that this node initiates. */
@@ -36,16 +39,21 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
 
     /** A call that was triggered only by a message from the peer. */
     public static Call inReaction(Duration timeout) {
-        return new Call(timeout, null, true, false, () -> false);
+        return new Call(timeout, null, true, false, () -> false, null);
     }
 
     /** The same call as part of a batch or an import. */
     public Call inBulk() {
-        return new Call(timeout, trace, isReaction, true, isAbandoned);
+        return new Call(timeout, trace, isReaction, true, isAbandoned, voter);
     }
 
     /** The same call, which starts no further round once a check finds it abandoned. */
     public Call until(BooleanSupplier abandonment) {
-        return new Call(timeout, trace, isReaction, isBulk, abandonment);
+        return new Call(timeout, trace, isReaction, isBulk, abandonment, voter);
+    }
+
+    /** The same call, as a request for the vote of the member with this disk. */
+    public Call forVoteOf(DiskId disk) {
+        return new Call(timeout, trace, isReaction, isBulk, isAbandoned, disk);
     }
 }

@@ -9,7 +9,8 @@ import io.kadmos.dht.id.Contact;
 sealed interface DecryptionResult {
 
     /** The datagram is authentic and not a replay. The next decryption overwrites the frame buffer. */
-    record Decrypted(Contact from, Addressing addressing, ByteBuffer frames) implements DecryptionResult {}
+    record Decrypted(Contact from, SenderInstance instance, Addressing addressing,
+            ByteBuffer frames) implements DecryptionResult {}
 
     /** The node drops the datagram for this reason. */
     record Rejected(DropReason reason) implements DecryptionResult {

@@ -18,6 +18,7 @@ final class Session {
     private final AesGcm cipher;
     private final Id peer;
     private final ReplayWindow replayWindow = new ReplayWindow();
+    private final SenderInstance instance = new SenderInstance();
     private Contact contact;
 
     Session(SecretKey key, AesGcm cipher, Contact contact) {
@@ -38,6 +39,10 @@ final class Session {
 
     Id peer() {
         return peer;
+    }
+
+    SenderInstance instance() {
+        return instance;
     }
 
     boolean isNew(long packetNumber) {

@@ -2,6 +2,7 @@ package io.kadmos.dht.membership;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -109,6 +110,10 @@ final class Handshake {
     /** Responds to a handshake request. */
     void reply(Request.Hello request, Contact caller, Consumer<Response> reply) {
         Introduction theirs = request.introduction();
+        if (reportsOtherCluster(caller, theirs)) {
+            reply.accept(welcome());
+            return;
+        }
         if (request.competitor() != null && !request.competitor().equals(introduction.get().advertised())) {
             results.accept(new HandshakeResult.Contested(request.competitor()));
         }
@@ -121,11 +126,9 @@ final class Handshake {
                     + theirs.nodeName() + " in cluster " + self.clusterName()));
         } else if (caller.id().equals(self.id())) {
             reply.accept(replyToSameName(theirs));
-        } else if (!reportsOtherCluster(theirs)) {
+        } else {
             versions.rejection(caller, theirs).ifPresentOrElse(rejection -> reject(caller, rejection, reply),
                     () -> onHello(new Contact(caller.id(), theirs.advertised()), theirs, reply));
-        } else {
-            reply.accept(welcome());
         }
     }
 
@@ -186,6 +189,9 @@ final class Handshake {
 
     private void welcomed(Contact to, Introduction theirs, Duration roundTrip) {
         Contact contact = new Contact(self.idOf(theirs.nodeName()), to.endpoint());
+        if (reportsOtherCluster(contact, theirs)) {
+            return;
+        }
         boolean isWhoWasAsked = !to.isIdentified() || to.id().equals(contact.id());
         if (!isWhoWasAsked) {
             LOG.debug("unexpected node responded peer={} name={}", to, theirs.nodeName());
@@ -193,7 +199,7 @@ final class Handshake {
             results.accept(theirs.disk().equals(self.disk())
                     ? new HandshakeResult.Ourselves(to.endpoint())
                     : new HandshakeResult.Refused(contact, IdentityConflictResolver.nameTaken(theirs)));
-        } else if (!reportsOtherCluster(theirs)) {
+        } else {
             enter(contact, theirs, roundTrip);
         }
     }
@@ -221,8 +227,9 @@ final class Handshake {
     }
 
     /** A restore spreads with every handshake, so it reaches nodes that were down or join later (protocol.md R24). */
-    private void learnRestore(Introduction theirs) {
-        if (theirs.isRestored() && !context.metadata().isRestored()) {
+    void learnRestore(Introduction theirs) {
+        if (theirs.isRestored() && !context.metadata().isRestored()
+                && Objects.equals(theirs.clusterId(), introduction.get().clusterId())) {
             context.metadata().rememberRestored(() -> {});
         }
     }
@@ -251,13 +258,13 @@ final class Handshake {
         conflictResolver.decide(known, new IdentityConflictResolver.Challenger(challenger, theirs, reply));
     }
 
-    private boolean reportsOtherCluster(Introduction theirs) {
+    private boolean reportsOtherCluster(Contact from, Introduction theirs) {
         Id clusterId = theirs.clusterId();
         Optional<Id> ours = Optional.ofNullable(introduction.get().clusterId());
         if (clusterId == null || ours.isEmpty() || ours.get().equals(clusterId)) {
             return false;
         }
-        results.accept(new HandshakeResult.OtherCluster(theirs.nodeName(), clusterId));
+        results.accept(new HandshakeResult.OtherCluster(from, theirs.nodeName(), clusterId));
         return true;
     }
 

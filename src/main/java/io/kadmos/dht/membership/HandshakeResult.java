@@ -32,7 +32,7 @@ sealed interface HandshakeResult {
     record Contested(Endpoint by) implements HandshakeResult {}
 
     /** A node with the same cluster name belongs to another cluster. */
-    record OtherCluster(String name, Id theirs) implements HandshakeResult {}
+    record OtherCluster(Contact from, String name, Id theirs) implements HandshakeResult {}
 
     /** This node itself responded at this endpoint. */
     record Ourselves(Endpoint endpoint) implements HandshakeResult {}

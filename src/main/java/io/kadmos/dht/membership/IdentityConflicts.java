@@ -2,6 +2,7 @@ package io.kadmos.dht.membership;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.membership.peer.Moment;
+import io.kadmos.dht.status.ForeignNode;
 
 /**
  * Identity conflicts that this node has detected, reported by the readiness check: nodes that reject its name, another
@@ -17,12 +19,15 @@ import io.kadmos.dht.membership.peer.Moment;
 final class IdentityConflicts {
 
     private static final int MAX_REFUSALS = 16;
+    private static final int MAX_FOREIGN_NODES = 256;
     /** How long a conflict is reported after it was last seen. Handshakes are more frequent than this. */
     private static final Duration REMEMBERED_ENCOUNTER = Duration.ofMinutes(2);
 
     private final Supplier<Moment> now;
     /** The nodes that rejected this node because its name is taken, with their reasons, oldest first. */
     private final Map<Endpoint, String> refusals = new LinkedHashMap<>();
+    /** When each node of another cluster was last heard. */
+    private final Map<ForeignNode, Moment> foreign = new LinkedHashMap<>();
     private @Nullable Encounter otherCluster;
     private @Nullable Encounter competitor;
 
@@ -44,13 +49,21 @@ final class IdentityConflicts {
     /** Records that a node accepted this node, which clears an earlier rejection. */
     void welcomed(Endpoint by) {
         refusals.remove(by);
+        foreign.keySet().removeIf(node -> node.endpoint().equals(by));
     }
 
-    /** Records contact with another cluster of the same name. Returns the explanation if it is new. */
-    Optional<String> otherCluster(String explanation) {
-        Encounter last = otherCluster;
+    /** Records contact with another cluster of the same name. Returns the explanation if the node is new. */
+    Optional<String> otherCluster(ForeignNode node, String explanation) {
+        refusals.remove(node.endpoint());
         otherCluster = new Encounter(explanation, now.get());
-        return ifChanged(last, explanation);
+        foreign.values().removeIf(heard -> !isRecent(heard));
+        boolean isNew = foreign.size() < MAX_FOREIGN_NODES && foreign.put(node, now.get()) == null;
+        return isNew ? Optional.of(explanation) : Optional.empty();
+    }
+
+    /** The nodes of other clusters that were heard recently. */
+    List<ForeignNode> foreignNodes() {
+        return foreign.entrySet().stream().filter(each -> isRecent(each.getValue())).map(Map.Entry::getKey).toList();
     }
 
     /** Records that another process claims to be this node. Returns the explanation if it is new. */
@@ -73,9 +86,11 @@ final class IdentityConflicts {
     }
 
     private Optional<String> recent(@Nullable Encounter encounter) {
-        return Optional.ofNullable(encounter)
-                .filter(met -> now.get().since(met.when).compareTo(REMEMBERED_ENCOUNTER) < 0)
-                .map(Encounter::explanation);
+        return Optional.ofNullable(encounter).filter(met -> isRecent(met.when)).map(Encounter::explanation);
+    }
+
+    private boolean isRecent(Moment moment) {
+        return now.get().since(moment).compareTo(REMEMBERED_ENCOUNTER) < 0;
     }
 
     private static Optional<String> ifChanged(@Nullable Encounter last, String explanation) {

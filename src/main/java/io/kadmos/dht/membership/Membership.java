@@ -2,12 +2,15 @@ package io.kadmos.dht.membership;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.kadmos.dht.channel.SenderInstance;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
@@ -37,6 +40,8 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.Rpc;
+import io.kadmos.dht.rpc.Standing;
+import io.kadmos.dht.status.ForeignNode;
 
 /**
  * The entry point of this package: which other nodes exist, their addresses and states, and the bootstrap record
@@ -74,6 +79,8 @@ public final class Membership implements Rpc.Peers {
     private Listeners listeners = Listeners.NONE;
     private NodeState state = NodeState.JOINING;
     private boolean isContested;
+    /** The hash of the bootstrap record, which every message needs. */
+    private @Nullable Id clusterId;
 
     /** Connects the parts. No message is sent and no timer runs before {@link #start}. */
     public Membership(LocalNode self, BootstrapPlan plan, MembershipSettings settings, KademliaSettings kademlia,
@@ -176,6 +183,16 @@ public final class Membership implements Rpc.Peers {
         }
     }
 
+    @Override
+    public Standing standing(SenderInstance sender) {
+        return Standing.of(sender.identity(), clusterId);
+    }
+
+    /** The nodes of other clusters that this node has heard recently. */
+    public List<ForeignNode> foreignNodes() {
+        return identityConflicts.foreignNodes();
+    }
+
     /** Whether the process at this contact lost to another process with the same disk (protocol.md B8). */
     @Override
     public boolean hasLost(Contact contact) {
@@ -272,7 +289,6 @@ public final class Membership implements Rpc.Peers {
 
     /** How this node introduces itself at this moment. */
     public Introduction introduction() {
-        Id clusterId = bootstrap.bootstrapRecord().map(BootstrapRecord::clusterId).orElse(null);
         Introduction own = self.introduction(clusterId, state, context.loop().wallTime());
         return (isRestored() ? own.restored() : own).announcing(context.announcement());
     }
@@ -321,7 +337,7 @@ public final class Membership implements Rpc.Peers {
             case HandshakeResult.Incoming(Peer peer) -> publishState(peer);
             case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
             case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("duplicate node name peer={}", known.contact());
-            case HandshakeResult.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
+            case HandshakeResult.OtherCluster(var from, var name, Id theirs) -> heardOtherCluster(from, name, theirs);
             case HandshakeResult.Contested(Endpoint by) -> identityConflicts.competitor(by).ifPresent(LOG::warn);
             case HandshakeResult.Ourselves(Endpoint endpoint) -> join.addOwnEndpoint(endpoint);
         }
@@ -380,13 +396,30 @@ public final class Membership implements Rpc.Peers {
         }
     }
 
-    private void conflict(String name, Id theirs) {
-        String ours = bootstrap.bootstrapRecord().map(bootstrapRecord -> bootstrapRecord.clusterId().toString())
-                .orElse("none yet");
+    /** A peer that was met while one side was blank is forgotten. A displaced member stays, and becomes suspect. */
+    @Override
+    public void heardOtherCluster(Contact from, String name, Id theirs) {
+        if (clusterId != null && book.peer(from.id()).filter(peer -> peer.contact().equals(from)
+                && !Objects.equals(clusterId, peer.introduction().clusterId())).isPresent()) {
+            book.forget(from.id());
+            table.failed(from.id());
+            time.silent(from.id());
+        }
+        String ours = Objects.toString(clusterId, "none yet");
         String explanation = "node " + name + " belongs to another cluster of the same name "
                 + self.clusterName() + ": cluster id " + theirs + ", here " + ours
                 + "; separately bootstrapped clusters must not contact each other: change the name or seeds of one";
-        identityConflicts.otherCluster(explanation).ifPresent(listeners.conflict());
+        identityConflicts.otherCluster(new ForeignNode(name, from.endpoint(), theirs), explanation)
+                .ifPresent(listeners.conflict());
+    }
+
+    /** A blank node completes handshakes with the nodes of every cluster, so it checks them once it has joined one. */
+    private void checkCluster(Peer peer) {
+        Id theirs = peer.introduction().clusterId();
+        if (theirs != null && !theirs.equals(clusterId)) {
+            heardOtherCluster(peer.contact(), peer.name(), theirs);
+        }
+        handshake.learnRestore(peer.introduction());
     }
 
     private boolean seedsKnowNoCluster() {
@@ -397,6 +430,8 @@ public final class Membership implements Rpc.Peers {
     private void decided(Bootstrap.Decision decision) {
         switch (decision) {
             case Bootstrap.Decision.Adopted(BootstrapRecord bootstrapRecord) -> {
+                clusterId = bootstrapRecord.clusterId();
+                book.peers().forEach(this::checkCluster);
                 LOG.info("cluster identified id={} initial-members={}", bootstrapRecord.clusterId(),
                         bootstrapRecord.members().size());
                 plan.differences(bootstrapRecord, self.clusterName()).forEach(LOG::warn);
@@ -406,7 +441,7 @@ public final class Membership implements Rpc.Peers {
                 introduceEverywhere();
             }
             case Bootstrap.Decision.Conflict(Id node, BootstrapRecord theirs) ->
-                conflict(book.peer(node).map(Peer::name).orElse(node.shortHex()), theirs.clusterId());
+                book.peer(node).ifPresent(peer -> heardOtherCluster(peer.contact(), peer.name(), theirs.clusterId()));
         }
     }
 

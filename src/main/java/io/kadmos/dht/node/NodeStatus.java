@@ -11,6 +11,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.status.ForeignNode;
 import io.kadmos.dht.status.TransferStatus;
 
 /**
@@ -20,7 +21,8 @@ import io.kadmos.dht.status.TransferStatus;
  * @param nodes every known node, including this node, nearest to this node first
  */
 public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, List<Peer> nodes, int replicationFactor,
-        Slots slots, Transfers transfers, List<FeatureState> features, PlacementStatus placement) {
+        Slots slots, Transfers transfers, List<FeatureState> features, PlacementStatus placement,
+        List<ForeignNode> foreignNodes) {
 
     /** Copies the lists. */
     public NodeStatus {

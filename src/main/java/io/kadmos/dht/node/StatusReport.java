@@ -83,7 +83,7 @@ final class StatusReport {
         return new NodeStatus(self.clusterName(), membership.bootstrapRecord().map(BootstrapRecord::clusterId), self(),
                 nodes(slotsByNode), replicationFactor(), slots(),
                 new NodeStatus.Transfers(parts.incoming(), parts.outgoing(), watches.isCatchingUp().getAsBoolean()),
-                features(), parts.placement().status());
+                features(), parts.placement().status(), membership.foreignNodes());
     }
 
     private List<NodeStatus.FeatureState> features() {

@@ -67,7 +67,7 @@ public final class MemberCalls {
     public void ask(Member member, Request request, Call call, Consumer<CallResult> done) {
         Optional<Contact> contact = contacts.apply(member.node());
         if (contact.isPresent()) {
-            rpc.call(contact.get(), request, call, done);
+            rpc.call(contact.get(), request, request.isForAnyDisk() ? call : call.forVoteOf(member.disk()), done);
         } else {
             loop.execute(() -> done.accept(new CallResult.Refused("the node's address is unknown")));
         }

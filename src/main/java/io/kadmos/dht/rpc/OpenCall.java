@@ -3,7 +3,9 @@ package io.kadmos.dht.rpc;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.channel.RoundTripEstimator;
+import io.kadmos.dht.channel.SenderInstance;
 import io.kadmos.dht.channel.Sending;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
@@ -11,6 +13,7 @@ import io.kadmos.dht.message.Envelope;
 import io.kadmos.dht.message.KeyChanges;
 import io.kadmos.dht.message.Message;
 import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Response;
 
 /**
  * One pending call and the time of its next check, at which the request is retransmitted or times out (protocol.md W9).
@@ -21,7 +24,7 @@ final class OpenCall implements Comparable<OpenCall> {
 
     private final Contact to;
     private final Envelope envelope;
-    private final boolean isReaction;
+    private final Call options;
     private final PeerTiming peer;
     private final Consumer<CallResult> done;
     private final long sinceNanos;
@@ -34,11 +37,11 @@ final class OpenCall implements Comparable<OpenCall> {
     private long timeoutNanos;
     private long dueNanos;
 
-    OpenCall(Contact to, Envelope envelope, boolean isReaction, PeerTiming peer, Consumer<CallResult> done,
+    OpenCall(Contact to, Envelope envelope, Call options, PeerTiming peer, Consumer<CallResult> done,
             long sinceNanos) {
         this.to = to;
         this.envelope = envelope;
-        this.isReaction = isReaction;
+        this.options = options;
         this.peer = peer;
         this.done = done;
         this.sinceNanos = sinceNanos;
@@ -56,7 +59,7 @@ final class OpenCall implements Comparable<OpenCall> {
 
     /** Whether the request was triggered only by a message from the peer (protocol.md W15). */
     boolean isReaction() {
-        return isReaction;
+        return options.isReaction();
     }
 
     Message request() {
@@ -104,6 +107,13 @@ final class OpenCall implements Comparable<OpenCall> {
      */
     boolean acceptsResponseFrom(Id node) {
         return to.id().equals(node) || !to.isIdentified();
+    }
+
+    /** Whether a response would count for a member whose disk the sender does not have (protocol.md W18). */
+    boolean isVoteOfAnotherDisk(SenderInstance sender, Response response) {
+        SenderInstance.Identity shown = sender.identity();
+        return options.voter() != null && shown != null && !shown.disk().equals(options.voter())
+                && !(response instanceof Response.WrongEpoch || response instanceof Response.Disagrees);
     }
 
     /**

@@ -11,23 +11,27 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.channel.Addressing;
 import io.kadmos.dht.channel.Channel;
+import io.kadmos.dht.channel.SenderInstance;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Decoded;
 import io.kadmos.dht.message.Envelope;
+import io.kadmos.dht.message.Introduction;
+import io.kadmos.dht.message.Message;
 import io.kadmos.dht.message.MessageCodec;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.rpc.HeldMessages.Received;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
  * The RPC endpoint of a node (protocol.md §11). It dispatches incoming requests to {@link RpcServer} and incoming
- * responses to {@link RpcClient}, through which all outgoing calls pass. It merges every message's HLC timestamp into
- * the local clock (protocol.md W11). It drops malformed messages, and unaddressed messages other than a handshake
- * (protocol.md W6). Event loop only.
+ * responses to {@link RpcClient}, through which all outgoing calls pass. A message counts only if its sender has shown
+ * the same cluster (protocol.md W18), and only then is its HLC timestamp merged into the local clock (protocol.md W11).
+ * Malformed messages are dropped, as are unaddressed ones other than a handshake (protocol.md W6). Event loop only.
  */
 public final class Rpc implements Caller, HandlerRegistry {
 
@@ -38,6 +42,7 @@ public final class Rpc implements Caller, HandlerRegistry {
     private final Consumer<NodeEvent> events;
     private final RpcServer server;
     private final RpcClient client;
+    private final HeldMessages held;
     private final Supplier<? extends Peers> peers;
 
     /** A listener for the HLC timestamps that other nodes send. */
@@ -56,6 +61,12 @@ public final class Rpc implements Caller, HandlerRegistry {
     /** What this node knows about the processes that send to it. */
     public interface Peers {
 
+        /** How far the messages of a sender count (protocol.md W18). */
+        Standing standing(SenderInstance sender);
+
+        /** Records that a message came from a node of another cluster. */
+        void heardOtherCluster(Contact from, String name, Id cluster);
+
         /** Whether a process lost an identity conflict; this node serves only its handshakes (protocol.md B8). */
         boolean hasLost(Contact contact);
 
@@ -63,8 +74,8 @@ public final class Rpc implements Caller, HandlerRegistry {
         boolean isTooOld(Contact contact);
 
         /**
-         * Repeats the handshake with a peer that serves only this node's handshakes, because the peer may mean an
-         * earlier process at this address (protocol.md B8).
+         * Starts a handshake with a peer that has not shown its cluster, or that serves only this node's handshakes,
+         * because the peer may mean an earlier process at this address (protocol.md W18, B8).
          */
         void challenge(Contact peer);
 
@@ -79,6 +90,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         this.clock = clock;
         this.events = events;
         this.peers = peers;
+        this.held = new HeldMessages(channel, loop);
         this.server = new RpcServer(channel, loop, clock, events);
         this.client = new RpcClient(channel, server, loop, random, clock,
                 new RpcClient.Listeners(events, peer -> peers.get().challenge(peer)));
@@ -146,15 +158,15 @@ public final class Rpc implements Caller, HandlerRegistry {
         return client.waitLimit(peer);
     }
 
-    private void received(Contact from, ByteBuffer message, Addressing addressing) {
-        boolean small = message.remaining() <= channel.smallMessageBytes();
+    private void received(Contact from, SenderInstance instance, ByteBuffer message, Addressing addressing) {
+        int bytes = message.remaining();
         Decoded decoded = MessageCodec.decode(message);
         if (addressing == Addressing.UNADDRESSED && !isHello(decoded)) {
             drop(DropReason.UNADDRESSED);
             return;
         }
         switch (decoded) {
-            case Decoded.Valid(var envelope) -> received(from, envelope, small);
+            case Decoded.Valid(var envelope) -> received(new Received(from, instance, envelope, bytes));
             case Decoded.Reminder(var requestId) -> server.reminded(from, requestId);
             case Decoded.UnknownRequest(var requestId) -> server.unknown(from, requestId);
             case Decoded.Malformed(var reason) -> {
@@ -164,12 +176,69 @@ public final class Rpc implements Caller, HandlerRegistry {
         }
     }
 
-    private void received(Contact from, Envelope envelope, boolean small) {
-        if (clock.observe(envelope.hlc())) {
-            taken(from, envelope.hlc());
+    private void received(Received message) {
+        Introduction shown = switch (message.envelope().message()) {
+            case Request.Hello hello -> hello.introduction();
+            case Response.Welcome welcome -> welcome.introduction();
+            default -> null;
+        };
+        if (shown == null) {
+            dispatchOr(message, this::awaitHandshake);
         } else {
-            refuse(from, envelope.hlc());
+            message.instance().show(new SenderInstance.Identity(shown.nodeName(), shown.disk(), shown.clusterId()));
+            dispatchOr(message, this::reject);
+            held.release(message.instance()).forEach(each -> dispatchOr(each, this::reject));
         }
+    }
+
+    /** Dispatches a message if it counts. Otherwise {@code undecided} receives it, unless it can never count. */
+    private void dispatchOr(Received message, Consumer<Received> undecided) {
+        Standing standing = peers.get().standing(message.instance());
+        Envelope envelope = message.envelope();
+        Message content = envelope.message();
+        SenderInstance.Identity sender = message.instance().identity();
+        if (standing == Standing.SAME_CLUSTER) {
+            observe(message.from(), envelope.hlc());
+            dispatch(message);
+        } else if (standing.admits(content,
+                content instanceof Request ? content : client.requestOf(envelope.requestId()))) {
+            dispatch(message);
+        } else if (sender == null || sender.cluster() == null) {
+            undecided.accept(message);
+        } else {
+            if (standing == Standing.OTHER_CLUSTER) {
+                peers.get().heardOtherCluster(message.from(), sender.name(), sender.cluster());
+            }
+            reject(message);
+        }
+    }
+
+    private void awaitHandshake(Received message) {
+        peers.get().challenge(message.from());
+        if (!held.add(message)) {
+            drop(DropReason.OVERLOAD);
+            reject(message);
+        }
+    }
+
+    /** A response is dropped, so that the node that was called counts as silent. */
+    private void reject(Received message) {
+        if (message.envelope().message() instanceof Request) {
+            server.refuse(message.from(), message.envelope().requestId());
+        }
+    }
+
+    private void observe(Contact from, long reading) {
+        if (clock.observe(reading)) {
+            taken(from, reading);
+        } else {
+            refuse(from, reading);
+        }
+    }
+
+    private void dispatch(Received message) {
+        Contact from = message.from();
+        Envelope envelope = message.envelope();
         boolean reached = clock.reaches(envelope.message().reading());
         if (!reached) {
             refuse(from, envelope.message().reading());
@@ -181,8 +250,9 @@ public final class Rpc implements Caller, HandlerRegistry {
                 server.refuse(from, envelope.requestId());
             case Request _ when !reached -> server.refuse(from, envelope.requestId());
             case Request request -> server.received(from, envelope, request);
-            case Response response -> client.received(from, envelope.requestId(),
-                    reached && mayRespond(from, response) ? response : new Response.Busy(), small);
+            case Response response -> client.received(from, message.instance(), envelope.requestId(),
+                    reached && mayRespond(from, response) ? response : new Response.Busy(),
+                    message.bytes() <= channel.smallMessageBytes());
         }
     }
 

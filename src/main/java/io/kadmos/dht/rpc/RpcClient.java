@@ -15,6 +15,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.call.RequestTrace;
 import io.kadmos.dht.channel.Alarm;
 import io.kadmos.dht.channel.Channel;
+import io.kadmos.dht.channel.SenderInstance;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.id.Contact;
@@ -123,12 +124,13 @@ final class RpcClient {
         PeerTiming peer = peers.of(to.id());
         if (closed || timeoutMillis <= 0) {
             loop.execute(() -> complete(request, done, new CallResult.TimedOut(), Duration.ZERO));
-        } else if (peer.inFlight() >= MAX_IN_FLIGHT_PER_PEER) {
+        } else if (peer.inFlight() >= MAX_IN_FLIGHT_PER_PEER && !(request instanceof Request.Hello)) {
+            // A handshake is exempt, because the responses to all those calls may be waiting for it.
             loop.execute(() -> complete(request, done, TOO_MANY, Duration.ZERO));
         } else {
             Envelope envelope = new Envelope(nextRequestId++, (int) timeoutMillis, clock.latest(), request,
                     trace);
-            begin(new OpenCall(to, envelope, call.isReaction(), peer, done, nowNanos()), request);
+            begin(new OpenCall(to, envelope, call, peer, done, nowNanos()), request);
         }
     }
 
@@ -187,8 +189,14 @@ final class RpcClient {
         recheck(call);
     }
 
+    /** The request of a pending call; null if no call has this ID. */
+    @Nullable Message requestOf(long requestId) {
+        OpenCall call = open.get(requestId);
+        return call == null ? null : call.request();
+    }
+
     /** Handles a response. Ignores it if no pending call matches. */
-    void received(Contact from, long requestId, Response response, boolean small) {
+    void received(Contact from, SenderInstance sender, long requestId, Response response, boolean small) {
         OpenCall call = open.get(requestId);
         if (call != null && call.acceptsResponseFrom(from.id())) {
             if (call.to().endpoint().equals(from.endpoint())) {
@@ -200,7 +208,7 @@ final class RpcClient {
                 peers.responded(call.peer(), nowNanos - call.sinceNanos());
                 call.peer().lowest().sample(nowNanos - call.sinceNanos(), nowNanos);
             }
-            responded(call, response);
+            responded(call, call.isVoteOfAnotherDisk(sender, response) ? new Response.NotActive() : response);
         }
     }
 

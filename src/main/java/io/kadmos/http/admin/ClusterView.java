@@ -16,10 +16,13 @@ import io.kadmos.dht.status.TransferStatus;
  * @param settled whether this node knows of no reconfiguration or state transfer that is in progress or due
  * @param catchingUp whether this node may still lack writes from while it was down or cut off
  * @param brokenLinks the names of each pair of live nodes that cannot reach each other
+ * @param foreignNodes the nodes of other clusters with the same name and secret that this node has heard recently
  */
 public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled,
         boolean catchingUp, Slots slots, Transfers transfers, List<Feature> features, BalanceView placement,
-        List<List<String>> brokenLinks) {
+        List<List<String>> brokenLinks, List<Foreign> foreignNodes) {
+
+    record Foreign(String name, String address, String clusterId) {}
 
     record Feature(String name, boolean on, List<String> waitingFor) {}
 
@@ -45,7 +48,10 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
                 status.features().stream()
                         .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList(),
                 BalanceView.of(status),
-                status.placement().brokenLinks().stream().map(link -> List.of(link.one(), link.other())).toList());
+                status.placement().brokenLinks().stream().map(link -> List.of(link.one(), link.other())).toList(),
+                status.foreignNodes().stream()
+                        .map(node -> new Foreign(node.name(), node.endpoint().toString(), node.clusterId().hex()))
+                        .toList());
     }
 
     private static boolean belongs(NodeStatus.Peer node) {

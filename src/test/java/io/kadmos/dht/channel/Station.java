@@ -35,7 +35,7 @@ final class Station implements AutoCloseable {
         channel = new Channel(settings, credentials, stage, stage.wire(contact.endpoint()), stage.random(),
                 new Channel.Callbacks(events::add, _ -> {}, _ -> {}, peer -> understandsProbes.test(peer)));
         stage.neighbours().forEach(channel::prove);
-        channel.start((from, message, _) -> {
+        channel.start((from, _, message, _) -> {
             messages.add(Bytes.read(message, message.remaining()));
             senders.add(from);
         });

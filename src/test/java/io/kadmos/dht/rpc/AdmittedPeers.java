@@ -3,6 +3,7 @@ package io.kadmos.dht.rpc;
 import java.util.HashSet;
 import java.util.Set;
 
+import io.kadmos.dht.channel.SenderInstance;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 
@@ -14,6 +15,14 @@ public final class AdmittedPeers implements Rpc.Peers, Rpc.Readings {
     void displace(Contact loser) {
         displaced.add(loser);
     }
+
+    @Override
+    public Standing standing(SenderInstance sender) {
+        return Standing.SAME_CLUSTER;
+    }
+
+    @Override
+    public void heardOtherCluster(Contact from, String name, Id cluster) {}
 
     @Override
     public boolean hasLost(Contact contact) {

@@ -1,6 +1,8 @@
 package io.kadmos.dht.slot;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotState;
 
@@ -14,6 +16,11 @@ public final class DiskIgnoredMutant {
         Member old = configuration.members().stream().filter(member -> member.node().equals(self.node())).findFirst()
                 .orElse(self);
         return SlotState.first(configuration, old);
+    }
+
+    /** Counts the vote of a node whichever disk it has. */
+    public static Call forVoteOf(Call call, DiskId disk) {
+        return call;
     }
 
     /** Trusts the disk without confirmation from any verifier. */

@@ -58,7 +58,7 @@ final class ClusterViewTest {
                 new NodeStatus.Self("self", Id.ofNode("kadmos", "self"), ENDPOINT, NodeState.ACTIVE), nodes, 3,
                 new NodeStatus.Slots(4096, active, moving, 17, 0), new NodeStatus.Transfers(
                         new TransferStatus(incoming, 5, 6, 7), new TransferStatus(outgoing, 5, 6, 7), false),
-                List.of(), placement));
+                List.of(), placement, List.of()));
     }
 
     private static NodeStatus.Peer peer(String name, NodeState state, int slots) {

@@ -49,6 +49,7 @@ public final class Cluster {
     private static final long TOLERATED_SKEW_NANOS = 5_000_000_000L;
 
     private final World world;
+    private final int subnet;
     private final SimulationOptions options;
     private final RandomGenerator random;
     private final SimulatedNodes nodes;
@@ -66,6 +67,12 @@ public final class Cluster {
     private int fewest;
 
     public Cluster(World world, SimulationOptions options) {
+        this(world, options, 0);
+    }
+
+    /** A cluster whose addresses differ from those of the clusters in other subnets. */
+    public Cluster(World world, SimulationOptions options, int subnet) {
+        this.subnet = subnet;
         this.world = world;
         this.options = options;
         this.fewest = options.machines();
@@ -304,10 +311,13 @@ public final class Cluster {
 
     /** Whether a disk may be lost now, which requires that nothing else is lost or corrupt. */
     public boolean mayLoseDisk() {
+        return hasBootstrapped() && ledger.isClean() && isWhole();
+    }
+
+    /** Whether no machine of the cluster is blank. */
+    public boolean hasBootstrapped() {
         RowName beginning = new RowName(DurableRows.nameOfBootstrapRecord());
-        boolean hasBootstrapped = present().stream()
-                .allMatch(machine -> machine.disk().durable().containsKey(beginning));
-        return hasBootstrapped && ledger.isClean() && isWhole();
+        return present().stream().allMatch(machine -> machine.disk().durable().containsKey(beginning));
     }
 
     /**
@@ -418,12 +428,12 @@ public final class Cluster {
 
     private Endpoint freeAddress() {
         List<Endpoint> used = machines.stream().filter(Machine::isUp).map(Machine::endpoint).toList();
-        List<Endpoint> free = IntStream.range(0, machines.size() + SPARE_ADDRESSES).mapToObj(Cluster::address)
+        List<Endpoint> free = IntStream.range(0, machines.size() + SPARE_ADDRESSES).mapToObj(this::address)
                 .filter(address -> !used.contains(address)).toList();
         return free.get(random.nextInt(free.size()));
     }
 
-    private static Endpoint address(int index) {
-        return Endpoint.of(new byte[]{10, 0, 0, (byte) (1 + index)}, PORT);
+    public Endpoint address(int index) {
+        return Endpoint.of(new byte[]{10, 0, (byte) subnet, (byte) (1 + index)}, PORT);
     }
 }

@@ -59,5 +59,7 @@ public enum Fault {
     /** Machines cannot reach each other for longer than {@code replace-after}. */
     LONG_PARTITIONS,
     /** All traffic to a process shares a low-bandwidth link, which drops datagrams when its queue is full. */
-    NARROW_LINKS
+    NARROW_LINKS,
+    /** Nodes of another cluster with the same names and secret take the addresses of machines. */
+    SECOND_CLUSTER
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -57,6 +58,7 @@ public final class Nemesis {
     private final RandomGenerator random;
     private final Map<Fault, Integer> injected = new TreeMap<>();
     private final DiskCopies copies;
+    private final Optional<SecondCluster> second;
     private final List<Rollback> rollbacks = new ArrayList<>();
     private boolean active;
     private long longPartitionEndsNanos;
@@ -71,6 +73,12 @@ public final class Nemesis {
         this.options = options;
         this.random = world.fork();
         this.copies = new DiskCopies(world, cluster, what -> inject(Fault.DISK_COPIES, what));
+        this.second = Optional.of(options).filter(each -> each.has(Fault.SECOND_CLUSTER))
+                .map(each -> new SecondCluster(world, cluster, each));
+    }
+
+    public Optional<SecondCluster> secondCluster() {
+        return second;
     }
 
     /** How often each fault was injected, excluding faults skipped because the cluster could not have survived them. */
@@ -85,6 +93,7 @@ public final class Nemesis {
         if (options.has(Fault.NARROW_LINKS)) {
             narrowLinks();
         }
+        second.ifPresent(SecondCluster::start);
         wait(this::strike);
     }
 
@@ -93,6 +102,7 @@ public final class Nemesis {
         active = false;
         world.timeline().add("healed");
         copies.end();
+        second.ifPresent(SecondCluster::end);
         world.network().calm();
         for (Machine machine : cluster.machines()) {
             machine.disk().health(DiskHealth.GOOD);
@@ -153,6 +163,8 @@ public final class Nemesis {
             case FORCE_REMOVALS -> forceRemove(victim);
             case PERSISTENT_READ_ERRORS -> wear(victim);
             case CORRUPTED_STARTS -> spoil(victim);
+            case SECOND_CLUSTER -> second.flatMap(other -> other.displace(this::bootLater)).ifPresent(
+                    displaced -> inject(fault, "another cluster takes the address of node-" + displaced.index()));
             case TWO_VERSIONS, NARROW_LINKS -> throw new IllegalStateException("nothing that strikes");
         }
     }

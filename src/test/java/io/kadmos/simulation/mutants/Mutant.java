@@ -137,7 +137,12 @@ enum Mutant {
     /** A gateway does not notice that a new chain began after its write was sent. */
     CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.WriteHistory#createdEpoch"),
     /** A node with a new disk responds as the member with its old disk. */
-    DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers"),
+    DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers",
+            "call.Call#forVoteOf"),
+    /** The messages of another cluster count. */
+    ANY_CLUSTER_COUNTS(Shape.TWO_CLUSTERS, "rpc.AnyClusterCountsMutant", "rpc.Standing#of"),
+    /** The messages of another cluster count until the first handshake. */
+    COUNTS_UNTIL_CONFLICT(Shape.TWO_CLUSTERS, "rpc.CountsUntilConflictMutant", "rpc.Standing#of"),
     /** A listing trusts a single member about a key. */
     LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.listing.ListedByOneMutant",
             "register.coordinator.listing.ListedKey#judge"),

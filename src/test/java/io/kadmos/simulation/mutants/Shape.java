@@ -350,6 +350,8 @@ public enum Shape {
     LONG_QUEUES(OverloadScenarios::longQueues),
     /** A node with more than 128 peers begins to drain. */
     MANY_PEERS(OverloadScenarios::announcementToManyPeers),
+    /** Nodes of a second cluster take addresses of the first. */
+    TWO_CLUSTERS(run(SimulationOptions::besideSecondCluster)),
     /** The bootstrap coordinator loses its disk after it has decided. */
     TWO_COORDINATORS(BootstrapCoordinatorScenario::lateOffer);
 

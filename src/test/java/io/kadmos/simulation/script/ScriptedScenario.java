@@ -29,6 +29,7 @@ import io.kadmos.simulation.cluster.SimulatedNodes;
 import io.kadmos.simulation.runtime.DiskHealth;
 import io.kadmos.simulation.runtime.NetworkConditions;
 import io.kadmos.simulation.runtime.Partition;
+import io.kadmos.simulation.runtime.World;
 import io.kadmos.simulation.security.Insider;
 
 /**
@@ -49,7 +50,7 @@ public final class ScriptedScenario {
 
     /** A process that has the cluster secret but is not a node. */
     public Insider insider() {
-        return new Insider(scenario.world());
+        return new Insider(scenario.world(), cluster());
     }
 
     private ScriptedScenario(Scenario scenario, Neighbourhood neighbourhood) {
@@ -108,6 +109,10 @@ public final class ScriptedScenario {
 
     public Slot slot() {
         return neighbourhood.slot();
+    }
+
+    public World world() {
+        return scenario.world();
     }
 
     public Cluster cluster() {

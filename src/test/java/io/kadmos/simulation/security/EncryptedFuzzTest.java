@@ -88,7 +88,7 @@ class EncryptedFuzzTest {
             random = new SplittableRandom(seed);
             messages = new RandomMessages(random);
             scenario = new Scenario(seed, MACHINES);
-            insider = new Insider(scenario.world());
+            insider = new Insider(scenario.world(), scenario.cluster());
         }
 
         List<String> bugs() {

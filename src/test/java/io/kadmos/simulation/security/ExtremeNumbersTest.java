@@ -74,7 +74,7 @@ class ExtremeNumbersTest {
     private static final Call CALL = Call.within(Scenario.TIMEOUT);
 
     private final Scenario three = new Scenario(1, 3);
-    private final Insider insider = new Insider(three.world());
+    private final Insider insider = new Insider(three.world(), three.cluster());
     /** The number of requests sent; each has its own ballot and request ID. */
     private long tried;
     private final List<Member> members = three.cluster().machines().stream().map(Machine::member).toList();

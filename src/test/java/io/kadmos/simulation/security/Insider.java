@@ -2,6 +2,8 @@ package io.kadmos.simulation.security;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 
 import io.kadmos.dht.channel.Channel;
 import io.kadmos.dht.channel.ChannelCallbacks;
@@ -11,11 +13,18 @@ import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Decoded;
 import io.kadmos.dht.message.Envelope;
+import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.MessageCodec;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
+import io.kadmos.dht.record.NodeProfile;
+import io.kadmos.dht.record.NodeState;
 import io.kadmos.simulation.cluster.Cluster;
 import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.runtime.SimulatedClock;
@@ -30,18 +39,21 @@ public final class Insider {
     private static final int READING_OFFSET = 14;
 
     private final World world;
+    private final Cluster cluster;
     private final Channel channel;
+    private final Set<Node> introducedTo = new HashSet<>();
     private long requests;
     private long pong;
 
-    public Insider(World world) {
+    public Insider(World world, Cluster cluster) {
+        this.cluster = cluster;
         this.world = world;
         SimulatedLoop loop = new SimulatedLoop(world.scheduler(),
                 new SimulatedClock(world.scheduler(), 1, Duration.ZERO), thrown -> world.bug("the insider", thrown));
         channel = new Channel(ChannelSettings.DEFAULT,
                 new Credentials(Cluster.NAME, Id.ofNode(Cluster.NAME, "insider"), Keyring.insecure(Cluster.NAME)), loop,
                 world.network().open(ADDRESS, NO_MACHINE, loop), world.fork(), ChannelCallbacks.reportingTo(_ -> {}));
-        channel.start((from, message, addressing) -> responded(message));
+        channel.start((_, _, message, _) -> responded(message));
     }
 
     /** Pings a machine with an arbitrary, possibly invalid HLC timestamp. */
@@ -51,9 +63,16 @@ public final class Insider {
         send(to, ping);
     }
 
-    /** Sends the bytes of a message to a machine. */
+    /** Sends the bytes of a message to a machine, after showing the cluster's ID so that the message counts. */
     public void send(Machine to, byte[] message) {
-        channel.send(new Contact(Cluster.idOf(to.identity()), to.endpoint()), message);
+        Contact contact = new Contact(Cluster.idOf(to.identity()), to.endpoint());
+        if (to.node().filter(introducedTo::add).isPresent()) {
+            Introduction own = new Introduction("insider", new DiskId(9, 9), 1, ADDRESS,
+                    cluster.bootstrapRecord().clusterId(), NodeState.JOINING, 0, "simulated", 1, false,
+                    new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE));
+            channel.send(contact, new MessageCodec().encode(new Envelope(-1, 1_000, 0, new Request.Hello(own))));
+        }
+        channel.send(contact, message);
     }
 
     /**

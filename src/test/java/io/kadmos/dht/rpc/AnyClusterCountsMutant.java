@@ -1,0 +1,14 @@
+package io.kadmos.dht.rpc;
+
+import io.kadmos.dht.channel.SenderInstance;
+import io.kadmos.dht.id.Id;
+
+/** A mutant: every node with the secret counts as a node of this cluster. */
+final class AnyClusterCountsMutant {
+
+    private AnyClusterCountsMutant() {}
+
+    static Standing of(SenderInstance.Identity sender, Id own) {
+        return Standing.SAME_CLUSTER;
+    }
+}
