@@ -32,6 +32,7 @@ import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.status.DrainStatus;
+import io.kadmos.dht.status.ReplicationStatus;
 import io.kadmos.dht.status.RoutingReport;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
@@ -90,6 +91,11 @@ public final class ClusterService {
         nodes.forEach(id -> probes.put(id, node.routingTable(id, call).thenApply(Optional::isPresent)));
         return nodes.stream().filter(id -> calls.await(Objects.requireNonNull(probes.get(id)), call))
                 .collect(Collectors.toSet());
+    }
+
+    /** Continues a replication check, or starts one if the ID is null. */
+    public ReplicationStatus checkReplication(@Nullable Id check) {
+        return calls.await(calls.admitted(() -> node.checkReplication(check, call)), call);
     }
 
     public RoutingReport routingTable() {

@@ -27,6 +27,8 @@ import io.kadmos.cli.common.Failure;
 final class StatusWaitTest {
 
     private static final String DONE = "Every key is fully replicated.";
+    private static final String CONFIRMED = "\"replicated\": true";
+    private static final String UNCONFIRMED = "\"unconfirmedSlots\": 5, \"waitingFor\": [\"b\"]";
     private static final State REPLICATED = new State(0, true, "active active active");
 
     /**
@@ -40,6 +42,31 @@ final class StatusWaitTest {
         State(int underReplicated, boolean isSettled, String nodes) {
             this(underReplicated, isSettled, nodes, false, "a");
         }
+    }
+
+    @Test
+    void exitsWith4IfAReplicaDoesNotConfirmItsCopies() throws IOException {
+        Invocation status = status(List.of(REPLICATED), List.of(UNCONFIRMED), "--wait=1");
+
+        assertThat(status.exitCode()).isEqualTo(Failure.CONDITION_FAILED);
+        assertThat(status.err()).contains("the copies of 5 slots are not confirmed by b");
+    }
+
+    @Test
+    void oneUrlAndAShortLimitSufficeIfTheReplicasConfirm() throws IOException {
+        Invocation status = status(List.of(new State(0, true, "active active active", true, "b")),
+                List.of(UNCONFIRMED, UNCONFIRMED, CONFIRMED), "--wait=1");
+
+        assertThat(status.succeeded()).contains(DONE);
+        assertThat(status.err()).isEmpty();
+    }
+
+    @Test
+    void printsAWeakerSentenceWithoutEvidence() throws IOException {
+        assertThat(List.of(status(List.of(REPLICATED), List.of(CONFIRMED), "--wait=0"),
+                status(List.of(REPLICATED), List.of("\"olderNodes\": [\"b\"]"), "--wait=9"),
+                status(List.of(REPLICATED), "--wait=9"))).map(Invocation::succeeded)
+                .allMatch(out -> out.contains("Every slot has its replicas.") && !out.contains(DONE));
     }
 
     @Test
@@ -65,7 +92,7 @@ final class StatusWaitTest {
         List<State> states = new ArrayList<>(Collections.nCopies(16, new State(8, false, "active active active")));
         states.addAll(List.of(new State(0, true, "active active active", false, "b"), REPLICATED));
 
-        assertThat(status(states, "--wait=600").succeeded()).contains(DONE);
+        assertThat(status(states, "--wait=600").err()).contains("were not compared").doesNotContain("no URL reaches");
     }
 
     @Test
@@ -78,7 +105,8 @@ final class StatusWaitTest {
 
     @Test
     void waitsUntilTheCopiesAreRebuilt() throws IOException {
-        Invocation status = status(List.of(new State(8, false, "active active active"), REPLICATED), "--wait=600");
+        Invocation status = status(List.of(new State(8, false, "active active active"), REPLICATED),
+                List.of(CONFIRMED), "--wait=600");
 
         assertThat(status.succeeded()).contains("is healthy", DONE);
         assertThat(status.err()).contains("Waiting: 8 of 8 slots have too few copies");
@@ -115,8 +143,14 @@ final class StatusWaitTest {
         assertThat(status(List.of(REPLICATED), "--wait=-1").exitCode()).isEqualTo(Failure.USAGE);
     }
 
-    /** Each poll gets the next state, until the last one. */
+    /** Runs the command against a version without replication checks. */
     private static Invocation status(List<State> states, String... options) throws IOException {
+        return status(states, List.of(), options);
+    }
+
+    /** Each poll gets the next state, until the last one. A check makes progress only if its ID is sent back. */
+    private static Invocation status(List<State> states, List<String> checks, String... options) throws IOException {
+        AtomicInteger progress = new AtomicInteger();
         AtomicInteger polls = new AtomicInteger();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
@@ -133,6 +167,10 @@ final class StatusWaitTest {
                             .map(each -> "{\"id\": \"a\", \"name\": \"%s\", \"state\": \"%s\", \"slots\": 8}"
                                     .formatted(state.other(), each))
                             .collect(Collectors.joining(",", "{\"nodes\": [", "]}")));
+                }
+                case String path when path.equals("/cluster/replication") && !checks.isEmpty() -> {
+                    int step = "id=7".equals(exchange.getRequestURI().getQuery()) ? progress.incrementAndGet() : 0;
+                    respond(exchange, 200, "{\"id\": \"7\", " + checks.get(Math.min(step, checks.size() - 1)) + "}");
                 }
                 default -> respond(exchange, 404, "{}");
             }

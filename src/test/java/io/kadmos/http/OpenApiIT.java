@@ -115,6 +115,8 @@ final class OpenApiIT {
             Call.get("/cluster/lookup", "", 400),
             Call.get("/cluster/explain", "?key=a", 200),
             Call.get("/cluster/explain", "", 400),
+            Call.get("/cluster/replication", "", 200),
+            Call.get("/cluster/replication", "?id=42", 400),
             Call.get("/cluster/stop-check", "", 200),
             Call.get("/cluster/stop-check", "?node=a&node=b", 400),
             Call.get("/cluster/stop-check", "?node=unknown", 404),

@@ -60,7 +60,7 @@ final class ParametersIT {
                 new Route("GET", "/cluster", ""), new Route("GET", "/cluster/nodes", ""),
                 new Route("GET", "/cluster/routing-table", ""), new Route("GET", "/cluster/placement?key=k", ""),
                 new Route("GET", "/cluster/lookup?key=k", ""), new Route("GET", "/cluster/explain?key=k", ""),
-                new Route("GET", "/cluster/stop-check", ""),
+                new Route("GET", "/cluster/stop-check", ""), new Route("GET", "/cluster/replication", ""),
                 new Route("GET", "/cluster/drain", ""), new Route("GET", "/cluster/damaged?from=4095", ""),
                 new Route("GET", "/cluster/export", "partial prefix"), new Route("POST", "/cluster/recover", "confirm"),
                 new Route("POST", "/cluster/nodes/" + NO_ID + "/give-up", "confirm"),

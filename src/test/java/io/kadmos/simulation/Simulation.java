@@ -21,6 +21,7 @@ import io.kadmos.simulation.clients.BackupClients;
 import io.kadmos.simulation.clients.CounterClients;
 import io.kadmos.simulation.clients.ListingClients;
 import io.kadmos.simulation.clients.LockClients;
+import io.kadmos.simulation.clients.ReplicationClients;
 import io.kadmos.simulation.clients.TransactionClients;
 import io.kadmos.simulation.clients.WatchClients;
 import io.kadmos.simulation.clients.Workload;
@@ -64,6 +65,7 @@ public final class Simulation {
     private final WatchClients subscribers;
     private final BackupClients backups;
     private final AccessClients access;
+    private final ReplicationClients replication;
     /** The time after healing from which all nodes have a trusted clock. */
     private long certainFrom = Attempt.NEVER;
     /** The reads after healing that have neither succeeded nor been reported as a finding. */
@@ -83,6 +85,7 @@ public final class Simulation {
         this.subscribers = new WatchClients(world, cluster, workload, options);
         this.backups = new BackupClients(world, cluster, workload, transactions.history(), options);
         this.access = new AccessClients(world, cluster, workload, options);
+        this.replication = new ReplicationClients(world, cluster, workload, options);
     }
 
     /** The result of a run. */
@@ -117,6 +120,12 @@ public final class Simulation {
         return this;
     }
 
+    /** Makes an operator run replication checks, as otherwise in a fifth of the seeds. */
+    public Simulation withReplicationChecks() {
+        replication.insist();
+        return this;
+    }
+
     public Report run() {
         if (options.snapshotsEmptyDisks()) {
             cluster.machines().forEach(machine -> machine.disk().takeSnapshot());
@@ -138,6 +147,7 @@ public final class Simulation {
         subscribers.start();
         backups.start();
         access.start();
+        replication.start();
         nemesis.start();
         cluster.nodes().releases().start();
         until(SAFETY_BOUND, () -> workload.isDone() && transactions.isDone());
@@ -148,6 +158,7 @@ public final class Simulation {
         listings.stop();
         backups.stop();
         access.stop();
+        replication.stop();
         cluster.nodes().releases().heal();
         nemesis.heal();
         subscribers.heal();

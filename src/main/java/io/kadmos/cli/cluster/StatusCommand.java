@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +30,7 @@ import io.kadmos.format.Json;
 public final class StatusCommand implements Action {
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "First wait at most this long until every key has"
-            + " all its copies and no data is moving. With 0, check that once.")
+            + " all its copies and no data is moving. With 0, only check once that every slot has its replicas.")
     @Nullable Integer waitSeconds;
 
     @Mixin
@@ -41,9 +42,9 @@ public final class StatusCommand implements Action {
             throw Failure.usage("--wait must be at least 0 seconds, not " + waitSeconds);
         }
         Nodes nodes = options.connect(terminal);
-        ReplicationWait wait = waitSeconds == null
+        ReplicationWait.Result wait = waitSeconds == null
                 ? null
-                : ReplicationWait.await(nodes, Duration.ofSeconds(waitSeconds), terminal);
+                : new ReplicationWait(nodes, Duration.ofSeconds(waitSeconds)).await(terminal);
         boolean isHealthy = report(nodes, wait == null ? ClusterState.read(nodes) : wait.state(), terminal);
         if (wait != null && wait.gap().isPresent()) {
             throw new Failure(Failure.CONDITION_FAILED,
@@ -57,9 +58,13 @@ public final class StatusCommand implements Action {
                     + " later. If such a node has just returned, it may still lack writes; run this command with its"
                     + " URL too.");
         }
+        if (wait != null && !wait.isProven() && !Objects.equals(waitSeconds, 0)) {
+            terminal.report("Warning: the copies were not compared, so a node may still lack recent writes. All nodes"
+                    + " must run version 0.10.0 or later, and a proxy must allow GET /cluster/replication.");
+        }
         if (wait != null && !options.isJson) {
             terminal.print("");
-            terminal.print(wait.unasked().isEmpty()
+            terminal.print(wait.isProven()
                     ? "Every key is fully replicated."
                     : "Every slot has its replicas.");
         }

@@ -158,7 +158,10 @@ public enum RequestType {
             (m, out) -> out.slotTransition(m.transfer()).list(m.digests(), Writer::u64)),
     LIST_SEGMENTS(0x2b, "list-segments", Request.ListSegments.class,
             in -> new Request.ListSegments(in.slotTransition(), in.segments(), in.optional(Reader::key)),
-            (m, out) -> out.slotTransition(m.transfer()).segments(m.segments()).optional(m.after(), Writer::key));
+            (m, out) -> out.slotTransition(m.transfer()).segments(m.segments()).optional(m.after(), Writer::key)),
+    CHECK_REPLICAS(0x2c, "check-replicas", Request.CheckReplicas.class,
+            in -> new Request.CheckReplicas(in.id()),
+            (m, out) -> out.id(m.check()));
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())

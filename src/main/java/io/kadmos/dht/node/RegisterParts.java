@@ -36,6 +36,7 @@ import io.kadmos.dht.register.upkeep.CorruptionRepair;
 import io.kadmos.dht.register.upkeep.ExpirySweeper;
 import io.kadmos.dht.register.upkeep.Repair;
 import io.kadmos.dht.register.upkeep.RepairServer;
+import io.kadmos.dht.register.upkeep.ReplicaProof;
 import io.kadmos.dht.register.upkeep.Scrub;
 import io.kadmos.dht.register.watch.Subscribers;
 import io.kadmos.dht.rpc.HandlerRegistry;
@@ -43,12 +44,14 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
+import io.kadmos.dht.storage.WatchedDisk;
 
 /** Wires the parts of a node that read and write keys, serve as a replica, and repair it. Event loop only. */
 final class RegisterParts {
 
     private static final Duration TICK = Duration.ofMillis(500);
 
+    private final ReplicaContext replica;
     private final RegisterClient client;
     private final RangeClient ranges;
     private final ReplicaServer server;
@@ -75,7 +78,7 @@ final class RegisterParts {
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
             RegisterSettings settings, Membership membership, Features features) {
-        ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
+        replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
                 context.closedTimestamps());
         client = new RegisterClient(context, slots.locator(), members, settings,
                 environment(context.self().node(), membership));
@@ -145,7 +148,8 @@ final class RegisterParts {
     }
 
     /** Registers the handlers of requests about registers. */
-    void register(HandlerRegistry registry) {
+    void register(HandlerRegistry registry, WatchedDisk disk) {
+        new ReplicaProof(replica, client, corruptionRepair, disk).register(registry);
         server.register(registry);
         rangeServer.register(registry);
         changeServer.register(registry);

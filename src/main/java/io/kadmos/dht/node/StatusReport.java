@@ -191,7 +191,7 @@ final class StatusReport {
         return new NodeStatus.Slots(total, reach.total() - moving, moving, incomplete, total - reach.slots());
     }
 
-    private int replicationFactor() {
+    int replicationFactor() {
         return membership.bootstrapRecord().map(BootstrapRecord::replicationFactor).orElse(plan.replicationFactor());
     }
 

@@ -10,6 +10,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.status.ReplicationStatus;
 import io.kadmos.format.KeyNames;
 import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
@@ -75,6 +76,11 @@ final class ClusterController {
         } finally {
             admission.leave();
         }
+    }
+
+    @GetMapping("/cluster/replication")
+    ReplicationStatus replication(HttpServletRequest request) {
+        return cluster.checkReplication(new Query(request.getQueryString()).id(Parameter.ID).orElse(null));
     }
 
     @GetMapping("/cluster/drain")

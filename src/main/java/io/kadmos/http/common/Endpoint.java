@@ -114,6 +114,8 @@ public enum Endpoint {
     KEY_STATUS("GET", "/cluster/placement /cluster/explain", reads().honours(KEY)),
     /** A Kademlia lookup. */
     LOOKUP("GET", "/cluster/lookup", reads().honours(KEY, ID)),
+    /** A replication check. */
+    REPLICATION("GET", "/cluster/replication", reads().honours(ID)),
     /** The list of corrupt values. */
     DAMAGED("GET", "/cluster/damaged", reads().honours(FROM)),
     /** A backup. */

@@ -284,7 +284,7 @@ class RpcTest {
     void trustsOnlyTheNodeThatWasAsked() {
         Asker carol = new Asker(stage, 3);
         List<Long> asked = new ArrayList<>();
-        bob.channel().start((_, message, _) -> asked.add(message.getLong(2)));
+        bob.channel().start((_, _, message, _) -> asked.add(message.getLong(2)));
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(Duration.ofMillis(10));
         byte[] reply = new MessageCodec().encode(new Envelope(asked.getFirst(), 0, 0, new Response.Pong(1)));

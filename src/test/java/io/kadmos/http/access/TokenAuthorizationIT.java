@@ -134,7 +134,7 @@ final class TokenAuthorizationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/nodes", "/routing-table", "/lookup?key=payroll", "/placement?key=payroll",
-            "/explain?key=payroll", "/usage", "/stop-check", "/drain", "/files"})
+            "/explain?key=payroll", "/usage", "/stop-check", "/replication", "/drain", "/files"})
     void showsAMonitorTheClusterButNoValue(String path) {
         gateway.put("/kv/payroll", "confidential", OPS);
         HttpResponse<String> response = gateway.get("/cluster" + path, MONITOR);

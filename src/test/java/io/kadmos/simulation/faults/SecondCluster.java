@@ -37,8 +37,8 @@ public final class SecondCluster {
         int machines = random.nextInt(1, Math.min(MOST_MACHINES, ofFirst.machines()) + 1);
         int spares = machines < first.machines().size() && random.nextBoolean() ? 1 : 0;
         SimulationOptions options = new SimulationOptions(ofFirst.seed(), machines, spares, machines, ofFirst.slots(),
-                Set.of(Fault.SECOND_CLUSTER), true, 2, ofFirst.attempts(), false, ofFirst.trouble(),
-                ofFirst.rowCacheBytes(), false, Topology.NEAREST);
+                Set.of(Fault.SECOND_CLUSTER, Fault.NEW_ADDRESSES), true, 2, ofFirst.attempts(), false,
+                ofFirst.trouble(), ofFirst.rowCacheBytes(), false, Topology.NEAREST);
         this.second = new Cluster(world, options, 1);
         this.workload = new Workload(world, second, options);
     }
@@ -52,7 +52,7 @@ public final class SecondCluster {
     }
 
     void start() {
-        second.machines().forEach(second::boot);
+        second.machines().forEach(machine -> machine.boot(machine.endpoint()));
         workload.start();
     }
 

@@ -19,7 +19,7 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.script.Scenario;
 
-/** When the nodes report what {@code kadmos status --wait} waits for, every key has all its copies. */
+/** When no node reports {@code catchingUp} after a long absence, every key has all its copies. */
 final class CatchingUpTest {
 
     private static final int ABSENT = 2;

@@ -139,6 +139,12 @@ enum Mutant {
     /** A node with a new disk responds as the member with its old disk. */
     DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers",
             "call.Call#forVoteOf"),
+    /** A replication check skips recent records. */
+    REPAIR_TAKEN_AS_PROOF(Shape.REPLICATION_CHECKS, "register.upkeep.RepairTakenAsProofMutant",
+            "register.upkeep.SlotPull#startAsProof"),
+    /** A replication check does not wait for the disk. */
+    UNSYNCED_COPY_CONFIRMED(Shape.CHECK_BESIDE_SLOW_DISK, "storage.UnsyncedCopyConfirmedMutant",
+            "storage.WatchedDisk#afterWrites"),
     /** The messages of another cluster count. */
     ANY_CLUSTER_COUNTS(Shape.TWO_CLUSTERS, "rpc.AnyClusterCountsMutant", "rpc.Standing#of"),
     /** The messages of another cluster count until the first handshake. */

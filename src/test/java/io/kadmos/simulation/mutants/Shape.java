@@ -350,6 +350,11 @@ public enum Shape {
     LONG_QUEUES(OverloadScenarios::longQueues),
     /** A node with more than 128 peers begins to drain. */
     MANY_PEERS(OverloadScenarios::announcementToManyPeers),
+    /** An operator keeps checking the replication, while datagrams are lost and nodes are interrupted. */
+    REPLICATION_CHECKS(seed -> ending(
+            new Simulation(SimulationOptions.interrupted(seed)).withReplicationChecks().run().findings())),
+    /** A replication check meets a record that one member has not synced. */
+    CHECK_BESIDE_SLOW_DISK(RepairScenarios::checkBesideSlowDisk),
     /** Nodes of a second cluster take addresses of the first. */
     TWO_CLUSTERS(run(SimulationOptions::besideSecondCluster)),
     /** The bootstrap coordinator loses its disk after it has decided. */

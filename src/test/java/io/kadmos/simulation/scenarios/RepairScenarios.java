@@ -5,11 +5,15 @@ import static io.kadmos.simulation.script.Facts.onlyHold;
 import java.time.Duration;
 import java.util.List;
 
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.node.Node;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Topology;
 import io.kadmos.simulation.script.Ending;
+import io.kadmos.simulation.script.Fact;
 import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
@@ -43,6 +47,23 @@ public final class RepairScenarios {
             script.passUntil(onlyHold(script.nearest()), ScriptedScenario.LONG);
             if (!onlyHold(script.nearest()).isTrueIn(script)) {
                 script.contradict("repair never reaches a record that only the far member holds");
+            }
+        });
+    }
+
+    /** All digests are equal while one member has not synced the record yet (protocol.md R35). */
+    public static Ending checkBesideSlowDisk(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.pass(Duration.ofSeconds(5));
+            script.put(0, script.otherKeys(1).getFirst(), "raises the promise ceiling");
+            script.slowDisk(2, Duration.ofSeconds(3));
+            script.put(0, "hello");
+            Node gateway = script.machine(0).node().orElseThrow();
+            Fact isReplicated = new Fact("the check succeeds",
+                    _ -> script.reply(gateway.checkReplication(Id.ZERO, Call.within(Scenario.TIMEOUT))).replicated());
+            script.within(ScriptedScenario.LONG, isReplicated);
+            if (!onlyHold(script.nearest()).isTrueIn(script)) {
+                script.contradict("a key is reported as replicated before all its copies are durable");
             }
         });
     }

@@ -192,6 +192,7 @@ class ExtremeNumbersTest {
                         List.of(outsider.node())),
                 new Request.AskRelease(new DiskId(1, 2)),
                 new Request.AskView(-1), new Request.HoldWrites(1), new Request.KeepSnapshot(1),
+                new Request.CheckReplicas(Id.ZERO),
                 new Request.DropSnapshot(1), new Request.ListSnapshot(1, SLOT, KEY, "", true),
                 new Request.CompareSegments(reported, List.of(1L)),
                 new Request.ListSegments(reported, Segments.matching(i -> i == 9), KEY),

@@ -29,6 +29,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.storage.Row;
 
 /**
  * Pulls from one member the records of one slot that are newer there (protocol.md R16). This replica accepts a record
@@ -62,6 +63,7 @@ final class SlotPull {
     private Consumer<Result> done = _ -> {};
     private Result outcome = Result.COMPLETE;
     private Duration pause = Duration.ZERO;
+    private boolean isProof;
 
     /** Whether this replica still lacks records that the member has listed. */
     enum Result {
@@ -84,12 +86,22 @@ final class SlotPull {
         pullAfter(null);
     }
 
+    /**
+     * Also pulls recent records, and reports {@code COMPLETE} only if this replica then holds every listed record or a
+     * later one (protocol.md R35).
+     */
+    void startAsProof(Consumer<Result> whenDone) {
+        isProof = true;
+        start(whenDone);
+    }
+
     private void pullAfter(@Nullable Key after) {
         members.ask(source, new ListRows(where, after), CALL, result -> {
             if (result instanceof CallResult.Responded(Response.Rows theirs, _)) {
                 Key next = theirs.more() && !theirs.rows().isEmpty() ? theirs.rows().getLast().key() : null;
                 tombstones.forgetLike(where, after, theirs);
-                pullDiffering(after, theirs.rows(), next);
+                proceed(!isProof || theirs.rows().stream().noneMatch(RowDigest::isCorrupt),
+                        () -> pullDiffering(after, theirs.rows(), next));
             } else {
                 done.accept(Result.FAILED);
             }
@@ -124,21 +136,32 @@ final class SlotPull {
             return;
         }
         replica.rows().loadHeader(where.slot(), theirs.key(), row -> {
-            Ballot ours = row.isCorrupt() ? null : row.record().map(StoredRecord::accepted).orElse(null);
-            if (!row.isCorrupt() && isUpToDate(ours, theirs.accepted())) {
+            Ballot ours = accepted(row);
+            Runnable pulled = isProof ? () -> verify(theirs, proceed) : proceed;
+            if (isUpToDate(ours, theirs.accepted())) {
                 proceed.run();
-            } else if (isRecent(theirs.accepted())) {
+            } else if (!isProof && isRecent(theirs.accepted())) {
                 outcome = outcome == Result.FAILED ? outcome : Result.SKIPPED_RECENT;
                 proceed.run();
             } else if (theirs.accepted().epoch() == where.epoch() && !row.isCorrupt()) {
-                pullRecord(theirs.key(), proceed);
+                pullRecord(theirs.key(), pulled);
             } else if (ours == null && !row.isCorrupt()) {
-                unlessDeleted(theirs.key(), () -> identityRound(theirs.key(), row.promised(where.epoch()), proceed),
+                unlessDeleted(theirs.key(), () -> identityRound(theirs.key(), row.promised(where.epoch()), pulled),
                         proceed);
             } else {
-                identityRound(theirs.key(), row.promised(where.epoch()), proceed);
+                identityRound(theirs.key(), row.promised(where.epoch()), pulled);
             }
         });
+    }
+
+    /** An identity round succeeds with any quorum, which need not include this replica. */
+    private void verify(RowDigest theirs, Runnable proceed) {
+        replica.rows().loadHeader(where.slot(), theirs.key(),
+                row -> proceed(isUpToDate(accepted(row), theirs.accepted()), proceed));
+    }
+
+    private static @Nullable Ballot accepted(Row row) {
+        return row.isCorrupt() ? null : row.record().map(StoredRecord::accepted).orElse(null);
     }
 
     /**
@@ -171,7 +194,7 @@ final class SlotPull {
             boolean isValue = result instanceof CallResult.Responded(Response.Current(var header, _), _)
                     && header != null && !header.tombstone();
             if (isValue) {
-                missing.check(where, key, needsRound -> (needsRound ? round : proceed).run());
+                missing.check(where, key, needsRound -> proceed(needsRound || !isProof, needsRound ? round : proceed));
             } else {
                 proceed(result instanceof CallResult.Responded(Response.Current _, _), proceed);
             }

@@ -1,0 +1,11 @@
+package io.kadmos.dht.storage;
+
+/** A mutant: a replication check confirms records that are not durable yet. */
+final class UnsyncedCopyConfirmedMutant {
+
+    private UnsyncedCopyConfirmedMutant() {}
+
+    static void afterWrites(WatchedDisk disk, Runnable action) {
+        action.run();
+    }
+}
