@@ -99,12 +99,11 @@ record Diagnosis(ClusterState state) {
         return !unlisted().isEmpty() || silent().contains(foreign.text("name"));
     }
 
+    /** Advises emptying no disk, because the node that responded may be the one that is wrong. */
     private static String foreignAdvice(Json node) {
         return "the process " + Terminal.escape(node.text("name")) + " at " + node.text("address") + " belongs to"
-                + " another cluster with the same name and secret, so it is ignored. If it should be in this cluster,"
-                + " back up the keys that were written through it, correct kadmos.peer.seeds and"
-                + " kadmos.cluster.initial-members, and restart it with an empty data directory. Otherwise, give its"
-                + " cluster another secret.";
+                + " another cluster with the same name and secret, so it is ignored. One of the two clusters may have"
+                + " been bootstrapped by mistake; see \"A node belongs to another cluster\" in troubleshooting.md.";
     }
 
     private String quorumLoss() {

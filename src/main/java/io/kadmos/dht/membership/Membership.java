@@ -2,11 +2,9 @@ package io.kadmos.dht.membership;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,12 +73,11 @@ public final class Membership implements Rpc.Peers {
     private final Bootstrap bootstrap;
     private final PathProbes paths;
     private final IdentityConflicts identityConflicts;
+    private final OwnCluster cluster;
 
     private Listeners listeners = Listeners.NONE;
     private NodeState state = NodeState.JOINING;
     private boolean isContested;
-    /** The hash of the bootstrap record, which every message needs. */
-    private @Nullable Id clusterId;
 
     /** Connects the parts. No message is sent and no timer runs before {@link #start}. */
     public Membership(LocalNode self, BootstrapPlan plan, MembershipSettings settings, KademliaSettings kademlia,
@@ -93,6 +90,8 @@ public final class Membership implements Rpc.Peers {
         time = new ClusterTime(book, context::now, context.loop()::confirmSleep, context.otherMembers());
         identityConflicts = new IdentityConflicts(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
+        cluster = new OwnCluster(self.clusterName(), book, table, time, identityConflicts,
+                explanation -> listeners.conflict().accept(explanation));
         handshake = new Handshake(self, this::introduction, book, context, settings, this::onHandshake);
         liveness = new Liveness(book, settings, context, time::isInDoubt, this::onLivenessEvent);
         lookups = new LookupDriver(self.id(), table, kademlia, context.network(),
@@ -185,7 +184,12 @@ public final class Membership implements Rpc.Peers {
 
     @Override
     public Standing standing(SenderInstance sender) {
-        return Standing.of(sender.identity(), clusterId);
+        return Standing.of(sender.identity(), cluster.id());
+    }
+
+    @Override
+    public void heardOtherCluster(Contact from, String name, Id theirs) {
+        cluster.heardOther(from, name, theirs);
     }
 
     /** The nodes of other clusters that this node has heard recently. */
@@ -289,7 +293,7 @@ public final class Membership implements Rpc.Peers {
 
     /** How this node introduces itself at this moment. */
     public Introduction introduction() {
-        Introduction own = self.introduction(clusterId, state, context.loop().wallTime());
+        Introduction own = self.introduction(cluster.id(), state, context.loop().wallTime());
         return (isRestored() ? own.restored() : own).announcing(context.announcement());
     }
 
@@ -396,32 +400,6 @@ public final class Membership implements Rpc.Peers {
         }
     }
 
-    /** A peer that was met while one side was blank is forgotten. A displaced member stays, and becomes suspect. */
-    @Override
-    public void heardOtherCluster(Contact from, String name, Id theirs) {
-        if (clusterId != null && book.peer(from.id()).filter(peer -> peer.contact().equals(from)
-                && !Objects.equals(clusterId, peer.introduction().clusterId())).isPresent()) {
-            book.forget(from.id());
-            table.failed(from.id());
-            time.silent(from.id());
-        }
-        String ours = Objects.toString(clusterId, "none yet");
-        String explanation = "node " + name + " belongs to another cluster of the same name "
-                + self.clusterName() + ": cluster id " + theirs + ", here " + ours
-                + "; separately bootstrapped clusters must not contact each other: change the name or seeds of one";
-        identityConflicts.otherCluster(new ForeignNode(name, from.endpoint(), theirs), explanation)
-                .ifPresent(listeners.conflict());
-    }
-
-    /** A blank node completes handshakes with the nodes of every cluster, so it checks them once it has joined one. */
-    private void checkCluster(Peer peer) {
-        Id theirs = peer.introduction().clusterId();
-        if (theirs != null && !theirs.equals(clusterId)) {
-            heardOtherCluster(peer.contact(), peer.name(), theirs);
-        }
-        handshake.learnRestore(peer.introduction());
-    }
-
     private boolean seedsKnowNoCluster() {
         return join.hasAskedSeeds() && identityConflicts.nameTaken().isEmpty()
                 && book.peers().stream().allMatch(peer -> peer.introduction().clusterId() == null);
@@ -430,8 +408,8 @@ public final class Membership implements Rpc.Peers {
     private void decided(Bootstrap.Decision decision) {
         switch (decision) {
             case Bootstrap.Decision.Adopted(BootstrapRecord bootstrapRecord) -> {
-                clusterId = bootstrapRecord.clusterId();
-                book.peers().forEach(this::checkCluster);
+                cluster.joined(bootstrapRecord.clusterId());
+                book.peers().forEach(peer -> handshake.learnRestore(peer.introduction()));
                 LOG.info("cluster identified id={} initial-members={}", bootstrapRecord.clusterId(),
                         bootstrapRecord.members().size());
                 plan.differences(bootstrapRecord, self.clusterName()).forEach(LOG::warn);

@@ -1,11 +1,14 @@
 package io.kadmos.dht.rpc;
 
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.channel.SenderInstance;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Message;
 import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.RequestType;
 import io.kadmos.dht.message.Response;
 
 /** How far the messages of a sender instance count (protocol.md W18). */
@@ -19,6 +22,10 @@ public enum Standing {
     BLANK,
     /** The sender has sent no handshake message yet. */
     UNKNOWN;
+
+    private static final Set<RequestType> NEEDED_TO_JOIN = EnumSet.of(RequestType.HELLO, RequestType.PING,
+            RequestType.PROBE_PATH, RequestType.FIND_NODE, RequestType.ASK_ROUTING_TABLE, RequestType.PROPOSE_BOOTSTRAP,
+            RequestType.OFFER_BOOTSTRAP_RECORD, RequestType.ASK_BOOTSTRAP_RECORD);
 
     /** The standing of a sender at a node of a cluster, or at a blank node if {@code own} is null. */
     public static Standing of(SenderInstance.@Nullable Identity sender, @Nullable Id own) {
@@ -36,16 +43,9 @@ public enum Standing {
         return switch (this) {
             case SAME_CLUSTER -> true;
             case OTHER_CLUSTER -> message instanceof Request.Hello || message instanceof Response.Welcome;
-            case BLANK -> isNeededToJoin(request) || message instanceof Response.Busy;
+            case BLANK -> (request instanceof Request sent && NEEDED_TO_JOIN.contains(sent.type()))
+                    || message instanceof Response.Busy;
             case UNKNOWN -> request instanceof Request.Hello;
-        };
-    }
-
-    private static boolean isNeededToJoin(@Nullable Message request) {
-        return switch (request) {
-            case Request.Hello _, Request.Ping _, Request.ProbePath _, Request.FindNode _, Request.AskRoutingTable _,
-                    Request.ProposeBootstrap _, Request.OfferBootstrapRecord _, Request.AskBootstrapRecord _ -> true;
-            case null, default -> false;
         };
     }
 }

@@ -15,6 +15,18 @@ final class DiagnosisTest {
     private static final String NO_QUORUM = "\"active\": 8, \"underReplicated\": 8, \"withoutQuorum\": 8";
 
     @Test
+    void namesANodeOfAnotherClusterAsAProblemOnlyIfItDisplacesAMember() {
+        Diagnosis displaced = of(TOO_FEW, "a active", "b active", "c suspect");
+        Diagnosis complete = of("\"active\": 8", "a active", "b active", "c active");
+        Stream.of(displaced, complete).forEach(each -> each.state().cluster().put("foreignNodes",
+                List.of(new Json().put("name", "c").put("address", "10.0.0.3:7400"))));
+
+        assertThat(displaced.problems().getFirst()).contains("c at 10.0.0.3:7400 belongs to another cluster");
+        assertThat(complete.problems()).isEmpty();
+        assertThat(complete.warnings().getFirst()).contains("belongs to another cluster").doesNotContain("empty");
+    }
+
+    @Test
     void advisesWaitingWhileAllNodesRun() {
         assertThat(of(TOO_FEW, "a active", "b active", "c active").problems()).singleElement().asString()
                 .contains("All nodes are running").doesNotContain("Start", "recover");
