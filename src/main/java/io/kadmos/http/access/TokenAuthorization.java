@@ -29,8 +29,8 @@ public final class TokenAuthorization {
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
 
     /** Paths whose GET changes nothing, and returns neither a value nor a key that the request did not name. */
-    private static final Pattern MONITORED = Pattern.compile(
-            "/cluster(/(nodes|routing-table|lookup|placement|explain|usage|stop-check|replication|drain|files|events))?");
+    private static final Pattern MONITORED = Pattern.compile("/cluster(/(nodes|routing-table|lookup|"
+            + "placement|explain|usage|stop-check|replication|drain|files|events))?");
 
     private static final Pattern PLAIN_QUERY = Pattern.compile("(?:(?:consistency|ttl)=[\\w.%+]+(?:&|$)){0,2}");
 

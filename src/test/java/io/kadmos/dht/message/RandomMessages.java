@@ -66,7 +66,7 @@ public final class RandomMessages {
         all.addAll(responses());
         all.addAll(List.of(new Response.WritesHeld(random.nextLong(), maybe(() -> list(500, this::where))),
                 new Response.DifferingSegments(random.nextBoolean(), segments()),
-                new Response.ReplicasChecked(list(500, this::where)),
+                new Request.CheckReplicas(id()), new Response.ReplicasChecked(list(500, this::where)),
                 new Response.SnapshotKept(), new Response.SnapshotListed(
                         list(4, () -> new SnapshotRow(key(), ballot(), maybe(this::stored))), maybe(this::key))));
         return all;
@@ -111,7 +111,6 @@ public final class RandomMessages {
                 new Request.ReportUsage(usage()), new Request.ReportReads(list(5, random::nextLong)),
                 new Request.CheckUploads(list(5, this::key), list(5, this::id)),
                 new Request.HoldWrites(random.nextLong()), new Request.KeepSnapshot(random.nextLong()),
-                new Request.CheckReplicas(id()),
                 new Request.DropSnapshot(random.nextLong()),
                 new Request.ListSnapshot(random.nextLong(), slot(), maybe(this::key), text(9), random.nextBoolean()),
                 new Request.CompareSegments(slotTransition(), List.of(random.nextLong(), random.nextLong())),
