@@ -26,6 +26,8 @@ final class IdentityConflicts {
     private final Supplier<Moment> now;
     /** The nodes that rejected this node because its name is taken, with their reasons, oldest first. */
     private final Map<Endpoint, String> refusals = new LinkedHashMap<>();
+    /** The nodes that had rejected this node before it joined a cluster. They may belong to another one. */
+    private List<Endpoint> earlierRefusers = List.of();
     /** When each node of another cluster was last heard. */
     private final Map<ForeignNode, Moment> foreign = new LinkedHashMap<>();
     private @Nullable Encounter otherCluster;
@@ -37,6 +39,17 @@ final class IdentityConflicts {
 
     /** The latest conflict with another process, identified by its explanation. */
     private record Encounter(String explanation, Moment when) {}
+
+    /** Clears the rejections of this node's name, and returns the nodes that must be asked again. */
+    List<Endpoint> recheckRefusals() {
+        earlierRefusers = List.copyOf(refusals.keySet());
+        refusals.clear();
+        return earlierRefusers;
+    }
+
+    boolean hasRefusedEarlier(Endpoint node) {
+        return earlierRefusers.contains(node);
+    }
 
     /** Records that a node rejected this node because another node has its name. */
     void nameTaken(Endpoint by, String reason) {

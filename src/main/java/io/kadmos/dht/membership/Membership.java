@@ -388,14 +388,13 @@ public final class Membership implements Rpc.Peers {
         events.accept(new NodeEvent.PeerEntered(peer.id(), peer.name(), peer.state()));
     }
 
-    /**
-     * Only a joining node records that its name is taken. An active node keeps its name, whatever other nodes respond.
-     */
+    /** An active node keeps its name, unless the node that rejects it has already done so while it was blank. */
     private void refused(Contact by, Cause cause, String reason) {
         LOG.debug("handshake rejected by={} reason={}", by, reason);
         if (cause == Cause.DISK_TAKEN) {
             contested(reason);
-        } else if (state == NodeState.JOINING && cause == Cause.NAME_TAKEN) {
+        } else if (cause == Cause.NAME_TAKEN
+                && (state == NodeState.JOINING || identityConflicts.hasRefusedEarlier(by.endpoint()))) {
             identityConflicts.nameTaken(by.endpoint(), reason);
         }
     }
@@ -410,6 +409,7 @@ public final class Membership implements Rpc.Peers {
             case Bootstrap.Decision.Adopted(BootstrapRecord bootstrapRecord) -> {
                 cluster.joined(bootstrapRecord.clusterId());
                 book.peers().forEach(peer -> handshake.learnRestore(peer.introduction()));
+                identityConflicts.recheckRefusals().forEach(by -> handshake.initiate(Contact.unidentified(by)));
                 LOG.info("cluster identified id={} initial-members={}", bootstrapRecord.clusterId(),
                         bootstrapRecord.members().size());
                 plan.differences(bootstrapRecord, self.clusterName()).forEach(LOG::warn);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -81,6 +82,22 @@ final class OtherClusterTest {
             NodeStatus status = scenario.join(cluster.machine(0).node().orElseThrow().status());
             assertThat(status.nodes()).hasSize(status.clusterId().equals(joined) ? 4 : 3);
         }
+    }
+
+    @Test
+    void aNameThatIsTakenInAnotherClusterDoesNotKeepANodeUnready() {
+        Scenario scenario = new Scenario(SimulationOptions.calm(1, 3).withSpares(1, 3));
+        scenario.machine(0).loseDisk(scenario.cluster().newDisk());
+        Machine stranger = new Cluster(scenario.world(), SimulationOptions.calm(1, 1), 1).machine(0);
+        stranger.boot(scenario.machine(3).endpoint());
+        scenario.pass(Duration.ofSeconds(2));
+        scenario.cluster().bootAll();
+        scenario.pass(Duration.ofMillis(100));
+        stranger.crash();
+
+        scenario.untilReady();
+
+        assertThat(scenario.put(0, "key", "value")).isInstanceOf(Written.class);
     }
 
     @ParameterizedTest
