@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.DiskId;
@@ -39,6 +40,7 @@ public final class Machine {
 
     private final World world;
     private final Identity identity;
+    private final Id nodeId;
     private final SimulatedNodes nodes;
     private final SimulatedClock clock;
     private final SimulatedDisk disk;
@@ -59,6 +61,7 @@ public final class Machine {
         this.label = diskId;
         this.world = world;
         this.identity = identity;
+        this.nodeId = Cluster.idOf(identity);
         this.endpoint = endpoint;
         this.nodes = nodes;
         this.random = world.fork();
@@ -110,7 +113,7 @@ public final class Machine {
 
     /** The machine's node with its current disk. */
     public Member member() {
-        return new Member(Cluster.idOf(identity), diskId);
+        return new Member(nodeId, diskId);
     }
 
     /** Whether the machine is outside the cluster: it has not joined yet, or has left. */
