@@ -93,6 +93,8 @@ class EncryptedFuzzTest {
 
         List<String> bugs() {
             long end = altered + made + DATAGRAMS_A_CLUSTER;
+            // Shows the cluster's ID before any datagram is altered. Otherwise a node might ignore the insider.
+            assertThat(scenario.cluster().machines()).allMatch(insider::isAnsweredBy);
             scenario.network().onSend(this::alter);
             for (int step = 1; altered + made < end; step++) {
                 ask();

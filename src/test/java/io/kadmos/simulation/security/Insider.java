@@ -66,7 +66,7 @@ public final class Insider {
     /** Sends the bytes of a message to a machine, after showing the cluster's ID so that the message counts. */
     public void send(Machine to, byte[] message) {
         Contact contact = new Contact(Cluster.idOf(to.identity()), to.endpoint());
-        if (to.node().filter(introducedTo::add).isPresent()) {
+        if (to.isServing() && to.node().filter(introducedTo::add).isPresent()) {
             Introduction own = new Introduction("insider", new DiskId(9, 9), 1, ADDRESS,
                     cluster.bootstrapRecord().clusterId(), NodeState.JOINING, 0, "simulated", 1, false,
                     new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE));
