@@ -65,6 +65,11 @@ final class RocksStore implements AutoCloseable {
     private static final int AUTOMATIC_SHARDS = -1;
     private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int LOG_FILES = 2;
+    /**
+     * A start replays the MANIFEST, and needs memory for every blob file that it has ever listed. At this size, RocksDB
+     * begins a new one with only the live files. Its default is 1 GiB.
+     */
+    static final long MANIFEST_BYTES = 1 << 20;
     private static final int ENTRY_OVERHEAD_BYTES = 16;
     /** The write-ahead log of the memtables, plus one memtable being flushed. */
     static final long LOG_BYTES = (MEMTABLES + 1) * MEMTABLE_BYTES;
@@ -431,6 +436,7 @@ final class RocksStore implements AutoCloseable {
                 .setBlobFileSize(Math.min(tableBytes, 2 * MEMTABLE_BYTES))
                 .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setMaxLogFileSize(LOG_FILE_BYTES)
                 .setKeepLogFileNum(LOG_FILES)
                 .setTargetFileSizeBase(Math.min(tableBytes, FIRST_TABLE_BYTES))
