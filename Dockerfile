@@ -42,8 +42,9 @@ COPY src/main/docker/kadmos /usr/bin/
 COPY --from=trained /kadmos/kadmos.jar /kadmos/java.options /kadmos/java.flags /kadmos/kadmos.aot \
      /kadmos/cli.options /kadmos/cli.aot /kadmos/
 # The node writes only to /data, apart from short-lived files in /tmp. Without the variable for the C library, RocksDB
-# would start a process to detect it.
+# would start a process to detect it. glibc would create up to eight memory arenas for each core of the host.
 ENV KADMOS_NODE_DATADIR=/data \
+    MALLOC_ARENA_MAX=2 \
     ROCKSDB_MUSL_LIBC=false
 WORKDIR /kadmos
 USER 10001:10001

@@ -16,7 +16,10 @@ public final class NativeHeap {
      */
     private static final int LARGE_BYTES = 6 << 20;
     private static final int KEPT_BYTES = 2 * LARGE_BYTES;
-    /** Few threads allocate native memory concurrently: the JIT compilers and the disk writer. */
+    /**
+     * Few threads allocate native memory concurrently: the JIT compilers and the disk writer. glibc ignores this limit
+     * if the JVM already has more than eight arenas, so the launcher and the image set {@code MALLOC_ARENA_MAX} too.
+     */
     private static final int ARENAS = 2;
 
     private NativeHeap() {}
