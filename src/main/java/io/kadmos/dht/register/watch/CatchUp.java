@@ -32,7 +32,7 @@ final class CatchUp {
     /** Receives the changes that a catch-up finds. */
     interface Listener {
 
-        /** Whether the listener still wants changes. */
+        /** Whether the listener still wants changes. Also called after the last page, which may have taken long. */
         boolean isListening();
 
         /** Whether the listener can take a page now. If not, it resumes the catch-up later. */
@@ -64,7 +64,7 @@ final class CatchUp {
 
     void start() {
         KeyRange range = left.peek();
-        if (range == null || !listener.isListening()) {
+        if (!listener.isListening() || range == null) {
             listener.ended();
             return;
         }

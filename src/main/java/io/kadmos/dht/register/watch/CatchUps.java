@@ -206,14 +206,17 @@ final class CatchUps {
         }
     }
 
-    /** Reports the state of all keys in some ranges that changed since an HLC timestamp, then signals completion. */
+    /**
+     * Reports the state of all keys in some ranges that changed since an HLC timestamp, then signals completion. The
+     * report is incomplete if the timestamp is forgotten by then.
+     */
     void catchUpAll(Collection<KeyRange> wanted, long since, Consumer<KeyChange> reported, Consumer<Key> corrupt,
             Runnable done) {
         isCatchingUpAll = true;
         start(wanted, since, new CatchUp.Listener() {
             @Override
             public boolean isListening() {
-                return true;
+                return !isForgotten.test(since);
             }
 
             @Override

@@ -208,7 +208,11 @@ public final class Subscribers {
                     .map(prefix -> new KeyRange(prefix, prefix, Bytes.EMPTY, 0)).toList();
             heard.markUncertain();
             Set<Subscription> present = Set.copyOf(all.all());
-            catchUps.catchUpAll(ranges, reported, change -> report(change, present::contains), this::holdBack, () -> {
+            long since = reported;
+            catchUps.catchUpAll(ranges, since, change -> report(change, present::contains), this::holdBack, () -> {
+                if (isForgotten(since)) { // a page has stalled, and may lack a delete
+                    all.all().stream().filter(present::contains).forEach(each -> each.end(End.TOO_OLD));
+                }
                 completion.accept(now);
                 reach(now);
             });

@@ -51,9 +51,10 @@ public final class Subscription implements WatchHandle {
         loop.execute(this::leave);
     }
 
-    /** Notifies the subscriber that the subscription has ended. */
+    /** Notifies the subscriber that the subscription has ended. Its position stops before what it may miss. */
     public void end(End why) {
         if (!isOver) {
+            fallBehind();
             leave();
             subscriber.ended(why);
         }
@@ -93,7 +94,7 @@ public final class Subscription implements WatchHandle {
 
     /** All earlier changes have been delivered too, so this subscriber is at the common position. */
     void caughtUp(Position reached) {
-        common = reached;
+        common = isOver ? null : reached;
         overtaken.clear();
     }
 

@@ -121,6 +121,26 @@ class GapsTest {
         assertThat(subscriber.end()).contains(End.TOO_OLD);
     }
 
+    /** The listing begins in time and ends soon after the limit, so no later check of the position ends anybody. */
+    @Test
+    void aListingThatStallsUntilDeletedKeysMayBeForgottenEndsItsSubscribers() {
+        cluster.members.forEach(each -> each.states = false);
+        Version forgotten = putAndForget("a");
+        cluster.pass(WatchedCluster.FORGET_AFTER.minusSeconds(6));
+        cluster.refuse(ListKeys.class);
+        cluster.members.forEach(each -> each.states = true);
+        cluster.pass(ofSeconds(1));
+        assertThat(cluster.asked(ListKeys.class)).isNotEmpty();
+        assertThat(subscriber.end()).isEmpty();
+
+        cluster.pass(ofSeconds(6));
+        assertThat(watching.position()).isLessThan(forgotten.hlc());
+        cluster.refuseNothing();
+        cluster.pass(ofSeconds(3));
+
+        assertThat(subscriber.end()).contains(End.TOO_OLD);
+    }
+
     @Test
     void aListedStateIsNotFollowedPermanentlyByAnOlderOne() {
         cluster.watch(under("a"), subscriber);
