@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -360,8 +361,10 @@ public final class Simulation {
         @Nullable Key key = world.findings().key();
         List<Attempt> attempts = key == null ? List.of() : new ArrayList<>(workload.history().of(key));
         String timeline = world.findings().isEmpty() ? "" : world.timeline().with(attempts);
+        Map<String, Integer> counts = new TreeMap<>(workload.history().counts());
+        counts.putAll(cluster.index().counts());
         return new Report(options, world.findings().all(), timeline, world.scheduler().eventsRun(),
-                world.network().carried(), world.scheduler().traceHash(), workload.history().counts(),
+                world.network().carried(), world.scheduler().traceHash(), counts,
                 nemesis.injected(), Duration.ofNanos(world.scheduler().nowNanos()));
     }
 }

@@ -38,6 +38,7 @@ import io.kadmos.dht.register.upkeep.Repair;
 import io.kadmos.dht.register.upkeep.RepairServer;
 import io.kadmos.dht.register.upkeep.ReplicaProof;
 import io.kadmos.dht.register.upkeep.Scrub;
+import io.kadmos.dht.register.upkeep.TombstoneHiding;
 import io.kadmos.dht.register.watch.Subscribers;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.Disk;
@@ -69,6 +70,7 @@ final class RegisterParts {
     private final SlotParts slots;
     private final CorruptionRepair corruptionRepair;
     private final Scrub scrub;
+    private final TombstoneHiding hiding;
     private final StorageReports storage;
     private final StallMonitor stalls;
     private final PrefixUpkeep prefixes;
@@ -86,7 +88,8 @@ final class RegisterParts {
         server = new ReplicaServer(replica, context.loop(),
                 slot -> context.table().configuration(slot).map(members::hedgeDelay).orElse(Duration.ZERO),
                 () -> ownStorage().reclaimableBytes());
-        rangeServer = new RangeServer(replica);
+        rangeServer = new RangeServer(replica, features);
+        hiding = new TombstoneHiding(context, replica, client.gateway(), features);
         changeServer = new KeyChangeServer(replica, context.loop(), context.clock(),
                 context.random().nextLong());
         subscribers = new Subscribers(client, ranges, context.settings().forgetAfter());
@@ -166,6 +169,7 @@ final class RegisterParts {
         collector.start();
         abandoned.start();
         scrub.start();
+        hiding.start();
         tick();
         stalls.start();
     }

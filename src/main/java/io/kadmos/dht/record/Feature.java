@@ -19,7 +19,9 @@ public enum Feature {
     /** Idempotency records whose keys name their slot. Only the bootstrap record turns it on (protocol.md U2). */
     SLOT_PREFIXES(5, true),
     /** Tokens and policies stored in the cluster. Older versions would ignore them, so it is permanent. */
-    STORED_ACCESS(6, true);
+    STORED_ACCESS(6, true),
+    /** Listings omit chosen tombstones. Older gateways stay correct, but may read each such key. */
+    HIDDEN_TOMBSTONES(7, false);
 
     private final int bit;
     private final boolean isPermanent;

@@ -11,8 +11,9 @@ import io.kadmos.dht.id.Key;
  * @param summary the record's summary; null if the row is corrupt, and therefore neither present nor absent
  *     (protocol.md R14)
  * @param body the record's body; null unless it is small and the gateway requested it (protocol.md R21)
+ * @param isConfirmed whether the record is of an older epoch, and all members began this epoch with it
  */
-public record KeyEntry(Key key, @Nullable Summary summary, @Nullable Body body) {
+public record KeyEntry(Key key, @Nullable Summary summary, @Nullable Body body, boolean isConfirmed) {
 
     /** The largest value that a listing carries. The key index leads to the row of such a value in any case. */
     public static final int MAX_VALUE_BYTES = 4 << 10;
@@ -26,9 +27,19 @@ public record KeyEntry(Key key, @Nullable Summary summary, @Nullable Body body) 
         }
     }
 
+    /** A row without a confirmation. */
+    public KeyEntry(Key key, @Nullable Summary summary, @Nullable Body body) {
+        this(key, summary, body, false);
+    }
+
     /** A row without its body. */
     public KeyEntry(Key key, @Nullable Summary summary) {
         this(key, summary, null);
+    }
+
+    /** This row with a confirmation. */
+    public KeyEntry confirmed() {
+        return new KeyEntry(key, summary, body, true);
     }
 
     /** Whether a listing may carry this body. A manifest is not the value that it describes. */

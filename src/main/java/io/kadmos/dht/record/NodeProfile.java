@@ -19,8 +19,8 @@ public record NodeProfile(FeatureSet supported, FeatureSet requested, FeatureSet
     /** The profile of versions 0.1.0 and 0.2.0, which send none. */
     public static final NodeProfile NONE = new NodeProfile(FeatureSet.NONE, FeatureSet.NONE, FeatureSet.NONE, null);
     /** The profile of this version without any setting. */
-    public static final NodeProfile DEFAULT = new NodeProfile(FeatureSet.ALL, FeatureSet.of(Feature.LEASE_GUARDS),
-            FeatureSet.NONE, null);
+    public static final NodeProfile DEFAULT = new NodeProfile(FeatureSet.ALL,
+            FeatureSet.of(Feature.LEASE_GUARDS, Feature.HIDDEN_TOMBSTONES), FeatureSet.NONE, null);
 
     /** Checks the length of the zone. */
     public NodeProfile {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a record and its parts, identically for messages and for the disk. The code that stores records adds a format
@@ -195,6 +196,16 @@ public final class RecordCodec {
         }
         Bytes contentType = Bytes.read(in, checked(Byte.toUnsignedInt(in.get()), Body.MAX_CONTENT_TYPE, in));
         return new Summary(header, new String(contentType.array(), StandardCharsets.ISO_8859_1), in.getInt());
+    }
+
+    /** Reads only the ballot of a summary, and skips the rest. Null if the summary is not that of a tombstone. */
+    public static @Nullable Ballot readTombstoneBallot(ByteBuffer in) {
+        if (in.get() != TOMBSTONE) {
+            return null;
+        }
+        Ballot accepted = readBallot(in);
+        in.position(in.position() + VERSION_BYTES + WRITE_HISTORY_HEAD_BYTES);
+        return accepted;
     }
 
     /** Appends a ballot. */

@@ -18,7 +18,8 @@ import io.kadmos.dht.runtime.Disk.Edit;
  * The key index: one entry for every row of a client key, in the byte order of the keys (protocol.md R21).
  * It is updated in the same batch as the row. The entry of a small value is empty and a listing reads the row, so
  * overwriting such a value does not touch the index. The entry of a large value or a tombstone holds a summary of the
- * record, so that a listing reads neither large values nor the row of each deleted key. Event loop only.
+ * record, so that a listing reads neither large values nor the row of each deleted key. Only
+ * {@link IndexedTombstones} removes an entry whose row stays. Event loop only.
  */
 final class KeyIndex {
 
@@ -28,8 +29,9 @@ final class KeyIndex {
     private static final byte[] SEE_ROW = {};
 
     private boolean isComplete;
-    /** The keys whose entries were written since the build started to read a page; null if no page is being read. */
+    /** The keys whose entries were written since a page was requested; null if no page is in use. */
     private @Nullable Set<Key> written;
+    private long addedTombstones;
 
     /** Whether every row has its entry. */
     boolean isComplete() {
@@ -39,12 +41,20 @@ final class KeyIndex {
     /** Every row has its entry from now on. */
     void completed() {
         isComplete = true;
-        written = null;
+        stopNoting();
     }
 
     /** Starts to record which entries are written. */
     void note() {
         written = new HashSet<>();
+    }
+
+    void stopNoting() {
+        written = null;
+    }
+
+    long addedTombstones() {
+        return addedTombstones;
     }
 
     /** Whether the entry of a key was written since {@link #note}. */
@@ -60,6 +70,7 @@ final class KeyIndex {
         if (written != null) {
             written.add(key);
         }
+        addedTombstones += SlotDigests.tombstones(RowEdits.header(after));
         return Optional.of(new Edit(Layout.indexed(key.utf8()), after == null ? null : entry(Summary.of(after))));
     }
 

@@ -21,12 +21,19 @@ public final class KeyOrder {
     private final Rows rows;
     private final KeyIndex index;
     private final IndexBuild build;
+    private final IndexedTombstones tombstones;
 
     KeyOrder(Disk disk, Rows rows, KeyIndex index) {
         this.disk = disk;
         this.rows = rows;
         this.index = index;
         this.build = new IndexBuild(disk, index);
+        this.tombstones = new IndexedTombstones(disk, index);
+    }
+
+    /** The entries of deleted keys. */
+    public IndexedTombstones tombstones() {
+        return tombstones;
     }
 
     /**
@@ -57,8 +64,15 @@ public final class KeyOrder {
     /** As above, with the bodies of the small values in some slots, as far as they fit. */
     public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies,
             Consumer<Optional<KeyListing>> listed) {
+        list(range, limit, slots, withBodies, Long.MAX_VALUE, listed);
+    }
+
+    /** As above. Tombstones that are known to be chosen are listed only if their ballots reach a timestamp. */
+    public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies,
+            long deletedSince, Consumer<Optional<KeyListing>> listed) {
         if (index.isComplete()) {
-            new RangeScan(disk, rows, range, new RangeScan.Choice(limit, slots, withBodies), listed).start();
+            new RangeScan(disk, rows, range, new RangeScan.Choice(limit, slots, withBodies, deletedSince), listed)
+                    .start();
         } else {
             listed.accept(Optional.empty());
         }

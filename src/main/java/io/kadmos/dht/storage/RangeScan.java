@@ -19,6 +19,7 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
+import io.kadmos.dht.storage.IndexedTombstones.Span;
 
 /**
  * One listing of a range through the key index (protocol.md R21). When a key with a value is in a folder, the scan
@@ -35,6 +36,10 @@ final class RangeScan {
     private static final int FIRST_READ = 128;
     /** Limits the entries of slots that the listing skips. */
     private static final int MAX_EXAMINED = 2 * MAX_ROWS;
+    /** Limits the tombstones that the listing omits, which cost far less than other entries. */
+    private static final int MAX_HIDDEN = 8 * MAX_ROWS;
+    /** Roughly how many hidden entries cost as much as a listed one. */
+    private static final int HIDDEN_PER_LISTED = 16;
 
     private final Disk disk;
     private final Rows rows;
@@ -46,13 +51,19 @@ final class RangeScan {
     private int bytes;
     private int reads;
     private int examined;
+    private int hidden;
+    /** The entries that could be hidden or removed. */
+    private int due;
+    private @Nullable TombstoneEntry firstDue;
+    private @Nullable TombstoneEntry lastDue;
 
     /**
      * Selects at most {@code limit} values, among the keys for which {@code slots} returns a slot.
      *
      * @param withBodies the slots whose small values are listed with their bodies
+     * @param deletedSince hidden tombstones are listed only if their ballots reach this HLC timestamp
      */
-    record Choice(int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies) {}
+    record Choice(int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies, long deletedSince) {}
 
     /**
      * An index entry.
@@ -77,7 +88,7 @@ final class RangeScan {
     private void readFrom(Bytes point, int count) {
         if (KeyRange.compare(point, range.end()) >= 0) {
             describe(null);
-        } else if (reads++ == MAX_READS || examined >= MAX_EXAMINED) {
+        } else if (reads++ == MAX_READS || examined >= MAX_EXAMINED || hidden >= MAX_HIDDEN) {
             describe(point);
         } else {
             disk.scan(Layout.indexed(point.array()), Layout.indexed(range.end().array()),
@@ -93,28 +104,49 @@ final class RangeScan {
     /** The next read depends on the useful part of this one: it is long among tombstones, and short among folders. */
     private void examineEntries(Bytes from, List<Entry> entries, boolean more) {
         Bytes next = from;
-        int examinedBefore = examined;
+        int passedBefore = examined + hidden;
         for (Entry entry : entries) {
             if (Arrays.compareUnsigned(entry.key(), 1, entry.key().length, next.array(), 0, next.length()) >= 0) {
+                TombstoneEntry tombstone = TombstoneEntry.of(entry);
+                if (tombstone != null && isOmitted(tombstone)) {
+                    hidden++;
+                    countIfDue(tombstone);
+                    continue;
+                }
                 examined++;
-                next = examineEntries(Layout.keyOfIndexed(entry.key()), entry.value());
+                next = examineEntry(Layout.keyOfIndexed(entry.key()), entry.value(), tombstone);
                 if (values == choice.limit() || found.size() == MAX_ROWS || bytes >= MAX_BYTES) {
                     describe(next);
                     return;
                 }
             }
         }
-        long wanted = values == 0 ? MAX_ROWS : 2L * (examined - examinedBefore);
+        if (more) {
+            next = KeyRange.max(next, KeyRange.justAfter(Layout.keyOfIndexed(entries.getLast().key())));
+        }
+        long wanted = values == 0 ? MAX_ROWS : 2L * (examined + hidden - passedBefore);
         readFrom(more ? next : range.end(),
                 Math.clamp(Math.min(wanted, MAX_EXAMINED - examined), 1, MAX_ROWS - found.size()));
     }
 
+    private boolean isOmitted(TombstoneEntry tombstone) {
+        return tombstone.isHidden() && tombstone.accepted().hlc() < choice.deletedSince();
+    }
+
+    private void countIfDue(@Nullable TombstoneEntry tombstone) {
+        if (tombstone != null && (!tombstone.isHidden() || rows.keyOrder().tombstones().isRemovable(tombstone))) {
+            firstDue = due++ == 0 ? tombstone : firstDue;
+            lastDue = tombstone;
+        }
+    }
+
     /** Adds an entry, and returns the point from which the scan continues. */
-    private Bytes examineEntries(Key key, byte[] entry) {
+    private Bytes examineEntry(Key key, byte[] entry, @Nullable TombstoneEntry tombstone) {
         Optional<Slot> slot = choice.slots().apply(key);
         if (slot.isEmpty()) {
             return KeyRange.justAfter(key);
         }
+        countIfDue(tombstone);
         Summary summary = KeyIndex.summary(entry).orElse(null);
         boolean mayHaveValue = summary == null || summary.hasValue();
         Bytes folder = mayHaveValue ? range.folder(key) : null;
@@ -125,6 +157,10 @@ final class RangeScan {
     }
 
     private void describe(@Nullable Bytes until) {
+        if (firstDue != null && lastDue != null && due * HIDDEN_PER_LISTED >= hidden) {
+            rows.keyOrder().tombstones()
+                    .listed(new Span(Bytes.wrap(firstDue.key().utf8()), KeyRange.justAfter(lastDue.key())), due);
+        }
         new RowSummaries(disk, rows, found, choice.withBodies()).read(until,
                 listing -> listed.accept(Optional.of(listing)));
     }

@@ -62,6 +62,7 @@ public final class Rows {
     private final RowScans scans;
     private final SlotDigests digests = new SlotDigests();
     private final CompleteSlots complete = new CompleteSlots();
+    private final ConfirmedSlots confirmed = new ConfirmedSlots();
     private final KeyOrder keyOrder;
     private final RowEdits edits;
     private final Map<Slot, DigestRecount> recounts = new HashMap<>();
@@ -332,6 +333,15 @@ public final class Rows {
     /** Equal only for replicas with the same rows in a slot, and never zero (protocol.md T13). */
     public long fingerprint(Slot slot) {
         return digests.fingerprint(slot);
+    }
+
+    /** Runs an action once no crash can undo a change that the current digests include. */
+    public void whenDigestsAreDurable(Runnable action) {
+        disk.write(List.of(), action);
+    }
+
+    public ConfirmedSlots confirmedSlots() {
+        return confirmed;
     }
 
     public CompleteSlots completeSlots() {

@@ -92,7 +92,7 @@ public final class RandomMessages {
                 new Request.Query(where(), key(), bodies()),
                 new Request.Prepare(where(), key(), ballot(), bodies(), random.nextBoolean(), requiredRows()),
                 new Request.Accept(where(), key(), stored()),
-                new Request.CompareSlots(list(500, () -> new SlotDigest(where(), random.nextLong()))),
+                new Request.CompareSlots(list(500, this::digest), random.nextBoolean()),
                 new Request.ListRows(where(), maybe(this::key)),
                 new Request.PrepareReconfiguration(list(Request.MAX_BATCH, this::where), ballot()),
                 new Request.AcceptReconfiguration(list(Request.MAX_BATCH, this::where), decree()),
@@ -153,11 +153,11 @@ public final class RandomMessages {
                 new Response.AlreadyBootstrapped(bootstrapRecord()),
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
-                new Response.Current(maybe(this::header), maybe(this::body)),
+                new Response.Current(maybe(this::header), maybe(this::body), random.nextBoolean()),
                 new Response.Promised(maybe(this::header), maybe(this::body), random.nextBoolean(),
                         random.nextBoolean(), random.nextBoolean()),
                 new Response.Accepted(),
-                new Response.DifferingSlots(list(500, this::slot)),
+                new Response.DifferingSlots(list(500, this::slot), list(500, this::slot)),
                 new Response.Rows(list(Response.Rows.MAX_ROWS, () -> new RowDigest(key(), ballot())),
                         random.nextBoolean()),
                 new Response.SalvagedRows(list(Response.Rows.MAX_ROWS, () -> new RowDigest(key(), ballot())),
@@ -391,10 +391,14 @@ public final class RandomMessages {
                 random.nextBoolean(), random.nextBoolean());
     }
 
+    private SlotDigest digest() {
+        return new SlotDigest(where(), random.nextLong());
+    }
+
     private KeyEntry listedRow() {
         StoredRecord stored = stored();
         return !stored.header().tombstone() && KeyEntry.isListable(stored.body()) && random.nextBoolean()
-                ? new KeyEntry(key(), Summary.of(stored), stored.body())
+                ? new KeyEntry(key(), Summary.of(stored), stored.body(), random.nextBoolean())
                 : new KeyEntry(key(), maybe(() -> Summary.of(stored)));
     }
 }

@@ -87,7 +87,7 @@ public final class ReplicaFixture implements HandlerRegistry {
         bootstrapRecord.members().forEach(each -> context.table().trust().seen(each, 0));
         context.table().adopt(bootstrapRecord);
         new ReplicaServer(replica, trio, _ -> ofMillis(10), () -> 0).register(this);
-        new RangeServer(replica).register(this);
+        new RangeServer(replica, _ -> true).register(this);
         new KeyChangeServer(replica, trio, context.clock(), 1).register(this);
         new RepairServer(replica).register(this);
     }
@@ -140,7 +140,8 @@ public final class ReplicaFixture implements HandlerRegistry {
         handlers.put(type, (request, caller, reply) -> handler.handle(type.cast(request), caller, reply));
     }
 
-    void handle(Request request, Contact caller, Consumer<Response> reply) {
+    /** Serves a request without syncing the disk. */
+    public void handle(Request request, Contact caller, Consumer<Response> reply) {
         asked.add(request);
         RequestHandler<Request> handler = handlers.get(request.getClass());
         if (handler == null || refused.contains(request.getClass())) {

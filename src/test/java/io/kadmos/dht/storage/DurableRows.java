@@ -9,6 +9,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.runtime.Disk;
 
 /** Decodes the durable contents of a node's disk, for tests that inspect disks from outside the node. */
 public final class DurableRows {
@@ -23,6 +24,12 @@ public final class DurableRows {
     /** Extracts the key from the disk key of a row. */
     public static Key keyOf(byte[] name) {
         return Layout.keyOfRow(name);
+    }
+
+    /** Decodes an entry of the key index if it is that of a hidden tombstone. */
+    public static Optional<TombstoneEntry> readHidden(byte[] name, byte @Nullable [] value) {
+        return Optional.ofNullable(value).map(bytes -> TombstoneEntry.of(new Disk.Entry(name, bytes)))
+                .filter(TombstoneEntry::isHidden);
     }
 
     /** The disk key of the bootstrap record. */

@@ -63,7 +63,7 @@ public final class ListingClients {
         this.values = workload.values();
         this.keys = workload.keys().stream().sorted().toList();
         this.random = new SplittableRandom(options.seed() ^ 0x70616765L);
-        this.isActive = random.nextInt(4) == 0;
+        this.isActive = random.nextInt(4) < 2;
     }
 
     public void start() {

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -29,6 +28,7 @@ import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.checkers.ChunkInvariants;
 import io.kadmos.simulation.checkers.ExpiryWindow;
+import io.kadmos.simulation.checkers.IndexInvariants;
 import io.kadmos.simulation.checkers.PlacementInvariants;
 import io.kadmos.simulation.checkers.ReplicaInvariants;
 import io.kadmos.simulation.checkers.SlotInvariants;
@@ -57,6 +57,7 @@ public final class Cluster {
     private final CorruptionLedger ledger;
     private final ReplicaInvariants invariants;
     private final ChunkInvariants chunks;
+    private final IndexInvariants index;
     private final SlotInvariants slotInvariants;
     private final PlacementInvariants placement;
     private final RandomGenerator disks;
@@ -80,6 +81,7 @@ public final class Cluster {
         this.ledger = new CorruptionLedger(this::isWhole);
         this.chunks = new ChunkInvariants(world, this);
         this.invariants = new ReplicaInvariants(world.findings(), this::hasVote, chunks);
+        this.index = new IndexInvariants(world.findings(), this);
         this.slotInvariants = new SlotInvariants(world.findings(), new DiskStates());
         this.placement = new PlacementInvariants(world, this, options);
         SplittableRandom ids = world.fork();
@@ -95,8 +97,12 @@ public final class Cluster {
     }
 
     private void written(RowWrite write) {
-        Consumer<RowWrite> concerned = write.row().isSlotState() ? slotInvariants : invariants;
-        concerned.accept(write);
+        index.accept(write);
+        if (write.row().isSlotState()) {
+            slotInvariants.accept(write);
+        } else if (write.row().isRecord()) {
+            invariants.accept(write);
+        }
     }
 
     /** The slot states stored on the disks. */
@@ -134,6 +140,10 @@ public final class Cluster {
 
     public Machine machine(int index) {
         return machines.get(index);
+    }
+
+    public IndexInvariants index() {
+        return index;
     }
 
     public ChunkInvariants chunks() {

@@ -41,6 +41,8 @@ public final class Releases {
         OLD,
         /** Version 0.6.0, as far as its features go. */
         WITHOUT_SLOT_PREFIXES,
+        /** Version 0.9.0, as far as its features go. */
+        WITHOUT_HIDDEN_TOMBSTONES,
         /** This version without any feature setting. */
         NEW,
         /** This version with large values, transactions and stored access. It requests slot prefixes in vain. */
@@ -53,6 +55,7 @@ public final class Releases {
                         FeatureSet.of(Feature.LARGE_VALUES, Feature.BALANCED_PLACEMENT, Feature.VALUE_FILES,
                                 Feature.TRANSACTIONS, Feature.LEASE_GUARDS),
                         NodeProfile.DEFAULT.requested(), FeatureSet.NONE, null);
+                case WITHOUT_HIDDEN_TOMBSTONES -> NodeProfile.DEFAULT.declining(Feature.HIDDEN_TOMBSTONES);
                 case NEW -> NodeProfile.DEFAULT;
                 case OPTED_IN -> NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES).requesting(Feature.TRANSACTIONS)
                         .requesting(Feature.STORED_ACCESS).requesting(Feature.SLOT_PREFIXES);

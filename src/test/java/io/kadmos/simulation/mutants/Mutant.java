@@ -149,6 +149,21 @@ enum Mutant {
     ANY_CLUSTER_COUNTS(Shape.TWO_CLUSTERS, "rpc.AnyClusterCountsMutant", "rpc.Standing#of"),
     /** The messages of another cluster count until the first handshake. */
     COUNTS_UNTIL_CONFLICT(Shape.TWO_CLUSTERS, "rpc.CountsUntilConflictMutant", "rpc.Standing#of"),
+    /** A replica hides a tombstone without asking the other members. */
+    UNCHOSEN_HIDDEN(Shape.DELETE_AT_ONE_MEMBER, "register.upkeep.UnchosenHiddenMutant",
+            "register.upkeep.ChosenTombstones#isChosen"),
+    /** A replica hides a tombstone of an older epoch that only a quorum holds. */
+    OLDER_TOMBSTONE_HIDDEN(Shape.INHERITED_DELETE, "register.upkeep.OlderTombstoneHiddenMutant",
+            "register.upkeep.ChosenTombstones#isChosen"),
+    /** A replica hides an index entry although its row has changed since the entry was read. */
+    CHANGED_ROW_HIDDEN(Shape.CREATED_DURING_A_WALK, "storage.ChangedRowHiddenMutant",
+            "storage.KeyIndex#hasWritten"),
+    /** A replica removes a hidden index entry that subscribers may still need. */
+    HIDDEN_REMOVED_EARLY(Shape.RESUMED_PAST_A_HIDDEN_DELETE, "storage.HiddenRemovedEarlyMutant",
+            "storage.IndexedTombstones#isRemovable"),
+    /** A replica confirms its older records once any other member has had its digest. */
+    UNCONFIRMED_TRUSTED(Shape.STRAGGLER_COMPARED, "storage.UnconfirmedTrustedMutant",
+            "storage.ConfirmedSlots#wasEqual"),
     /** A listing trusts a single member about a key. */
     LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.listing.ListedByOneMutant",
             "register.coordinator.listing.ListedKey#judge"),

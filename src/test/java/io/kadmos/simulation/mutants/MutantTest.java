@@ -57,7 +57,8 @@ class MutantTest {
     @ParameterizedTest
     @EnumSource(names = {"OLDER_EPOCH_READ", "ABSENT_AT_ZERO", "SEAL_IGNORED", "CORRUPT_WITHOUT_PROMISE",
             "FIRST_PROMISE_TAKEN", "DEPARTED_FORGOTTEN", "SENT_FORGOTTEN", "ANY_TRANSITION", "BATCH_COUNTS_ONCE",
-            "FAILED_FROM_PREPARE_ALONE", "RUN_JOINED_LATE", "LOOKUPS_UNLIMITED"})
+            "FAILED_FROM_PREPARE_ALONE", "RUN_JOINED_LATE", "LOOKUPS_UNLIMITED", "UNCHOSEN_HIDDEN",
+            "OLDER_TOMBSTONE_HIDDEN", "CHANGED_ROW_HIDDEN", "HIDDEN_REMOVED_EARLY", "UNCONFIRMED_TRUSTED"})
     @Tag("long")
     void isCaughtByEachOfTheFirstSeedsOfItsScript(Mutant mutant) throws Throwable {
         for (long seed = 1; seed <= 3; seed++) {

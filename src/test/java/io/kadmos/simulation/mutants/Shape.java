@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
+import io.kadmos.dht.register.AgingScenarios;
 import io.kadmos.dht.register.ReplicaScenarios;
 import io.kadmos.dht.register.coordinator.write.BatchCases;
 import io.kadmos.dht.register.coordinator.write.EarlyCases;
@@ -298,6 +299,16 @@ public enum Shape {
     STRAGGLER_READ(rare("a value that was read disappears", ReplicaScenarios::stragglerRead)),
     /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
     STRAGGLER_DENIED(rare("a value appears without a write", ReplicaScenarios::stragglerDenied)),
+    /** Only one member has accepted a delete. */
+    DELETE_AT_ONE_MEMBER(rare("a value reappears after a listing", AgingScenarios::deleteAtOneMember)),
+    /** A majority of the new epoch holds a tombstone that was never chosen. */
+    INHERITED_DELETE(rare("a value reappears after a listing", AgingScenarios::inheritedDelete)),
+    /** A key is created again while its tombstone is being hidden. */
+    CREATED_DURING_A_WALK(rare("a listing misses a key", AgingScenarios::createdDuringAWalk)),
+    /** A subscriber resumes from before a tombstone that is hidden. */
+    RESUMED_PAST_A_HIDDEN_DELETE(rare("a subscriber misses a delete", AgingScenarios::resumedPastAHiddenDelete)),
+    /** A majority with equal digests holds an older record that was never chosen. */
+    STRAGGLER_COMPARED(rare("a value that was read disappears", AgingScenarios::stragglerCompared)),
     /** A preempted write reads a chosen record that is older than its own ACCEPT. */
     PREDECESSOR_READ(rare("a write that may yet be applied counts as not sent", SentCases::readsItsPredecessor)),
     /** Only a member that is in no quorum of the others holds a record. */

@@ -13,6 +13,7 @@ public record RowName(@SuppressWarnings("ArrayRecordComponent") byte[] bytes) im
 
     private static final byte ROWS = 'r';
     private static final byte SLOT_STATES = 'c';
+    private static final byte INDEX = 'k';
 
     /** Whether this is the key of a record, rather than of metadata, a digest or an expiry entry. */
     public boolean isRecord() {
@@ -44,6 +45,11 @@ public record RowName(@SuppressWarnings("ArrayRecordComponent") byte[] bytes) im
     /** Whether this is the key of a slot state. */
     public boolean isSlotState() {
         return bytes.length > 0 && bytes[0] == SLOT_STATES;
+    }
+
+    /** Whether this is the key of an entry of the key index. */
+    public boolean isIndexEntry() {
+        return bytes.length > 0 && bytes[0] == INDEX;
     }
 
     @Override

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.runtime.Disk.Edit;
 
-/** A write of a row or slot state on a machine's disk, with the row's separate value. Null means absent. */
+/** A write of a row, index entry or slot state on a disk, with the row's separate value. Null means absent. */
 @SuppressWarnings("ArrayRecordComponent")
 public record RowWrite(int machine, RowName row, byte @Nullable [] before, byte @Nullable [] after,
         byte @Nullable [] bodyBefore, byte @Nullable [] bodyAfter) {

@@ -50,6 +50,7 @@ public final class SimulatedDisk {
     private long durableEdits;
     private long reads;
     private long syncs;
+    private long entriesScanned;
     private long rangesRead;
     private long rowNanos;
     private long scansEndNanos;
@@ -265,6 +266,10 @@ public final class SimulatedDisk {
         return reads;
     }
 
+    public long entriesScanned() {
+        return entriesScanned;
+    }
+
     public long syncs() {
         return syncs;
     }
@@ -327,7 +332,7 @@ public final class SimulatedDisk {
             }
             for (Edit change : batch) {
                 RowName name = new RowName(change.key());
-                if (name.isRecord() || name.isSlotState()) {
+                if (name.isRecord() || name.isSlotState() || name.isIndexEntry()) {
                     observer.accept(RowWrite.of(machine, change, batch, visible));
                 }
                 apply(visible, name, change.value());
@@ -358,8 +363,8 @@ public final class SimulatedDisk {
                     .iterator());
             boolean unreadable = hasReadErrors(new RowName(from), new RowName(to))
                     || (new RowName(from).isRecord() && health.failsRead(random));
-            openScans++;
-            mostOpenScans = Math.max(mostOpenScans, openScans);
+            entriesScanned += found.entries().size();
+            mostOpenScans = Math.max(mostOpenScans, ++openScans);
             Scanned result = unreadable ? new Scanned.Unreadable("simulated read error") : found;
             Runnable end = () -> {
                 openScans--;

@@ -388,7 +388,7 @@ public final class RegisterClient {
     }
 
     private Optional<Version> version(CallResult result) {
-        return result instanceof CallResult.Responded(Response.Current(var header, _), _)
+        return result instanceof CallResult.Responded(Response.Current(var header, _, _), _)
                 ? new ReplicaValue(header, null).version(gateway.trustedTime())
                 : Optional.empty();
     }
@@ -408,7 +408,7 @@ public final class RegisterClient {
         }
         Duration share = deadline.share(2);
         gateway.members().ask(members.next(), query, deadline.call(share), result -> {
-            if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)) {
+            if (result instanceof CallResult.Responded(Response.Current(var header, var body, _), _)) {
                 ReplicaValue held = new ReplicaValue(header, body);
                 boolean gone = held.unlocked().isExpiredAt(gateway.trustedTime());
                 done.accept(gone ? ReplicaValue.NOTHING.read() : held.read());

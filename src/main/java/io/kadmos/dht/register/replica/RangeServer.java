@@ -10,13 +10,17 @@ import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ClosedTimestamps;
+import io.kadmos.dht.storage.IndexedTombstones;
 import io.kadmos.dht.storage.KeyListing;
 import io.kadmos.dht.storage.Rows;
 
@@ -34,12 +38,14 @@ public final class RangeServer {
 
     private final SlotTable table;
     private final Rows rows;
+    private final Features features;
     private final ClosedTimestamps closedTimestamps;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
     /** The server is idle until {@link #register}. */
-    public RangeServer(ReplicaContext replica) {
+    public RangeServer(ReplicaContext replica, Features features) {
+        this.features = features;
         this.table = replica.table();
         this.rows = replica.rows();
         this.closedTimestamps = replica.closedTimestamps();
@@ -63,15 +69,24 @@ public final class RangeServer {
 
     private void run(ListKeys request, Consumer<Response> reply) {
         OpenSlots served = table.open();
+        long began = rows.confirmedSlots().now();
         rows.keyOrder().list(request.range(), request.limit(),
                 key -> Optional.of(table.slotOf(key)).filter(served::contains),
-                slot -> request.wantsBodies() && sendsBodiesOf(slot), listed -> {
+                slot -> request.wantsBodies() && sendsBodiesOf(slot), deletedSince(request), listed -> {
                     next();
-                    reply.accept(listed.map(listing -> reply(request, served, listing))
+                    reply.accept(listed.map(listing -> reply(request, served, withConfirmations(listing, began)))
                             .orElseGet(() -> rows.keyOrder().built() < 1
                                     ? new Response.NotActive()
                                     : new Response.Busy()));
                 });
+    }
+
+    /** Only a request for changes gets the hidden tombstones (protocol.md R33). */
+    private long deletedSince(ListKeys request) {
+        if (request.since() == 0) {
+            return IndexedTombstones.mayHide(features) ? Long.MAX_VALUE : 0;
+        }
+        return closedTimestamps.isBrokenAt(request.since()) ? 0 : request.since();
     }
 
     /** One member of each slot sends the bodies. Its position varies, so that the nodes send equal shares. */
@@ -87,6 +102,20 @@ public final class RangeServer {
         } else {
             oldest.run();
         }
+    }
+
+    /** If the epoch of a slot has changed during the scan, the response does not cover that slot. */
+    private KeyListing withConfirmations(KeyListing listing, long began) {
+        return new KeyListing(
+                listing.rows().stream().map(row -> isConfirmed(row, began) ? row.confirmed() : row).toList(),
+                listing.until());
+    }
+
+    private boolean isConfirmed(KeyEntry row, long began) {
+        Slot slot = table.slotOf(row.key());
+        SlotEpoch where = new SlotEpoch(slot, table.configuration(slot).orElseThrow().epoch());
+        Summary held = row.summary();
+        return held != null && rows.confirmedSlots().confirms(where, held.header().accepted(), began);
     }
 
     private Response reply(ListKeys request, OpenSlots servedBefore, KeyListing listing) {

@@ -84,7 +84,7 @@ record SnapshotCalls(GatewayContext gateway, NodeSnapshots snapshots) {
                 (member, ended) -> ask(member, slot, number -> new Request.QuerySnapshot(number, key, Bodies.ALWAYS),
                         deadline, () -> votes.outcome() == Votes.Outcome.PENDING, ended),
                 (member, result) -> {
-                    if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)
+                    if (result instanceof CallResult.Responded(Response.Current(var header, var body, _), _)
                             && header != null && header.accepted().equals(ballot)) {
                         votes.grant(member);
                         fanout[0].cancel();

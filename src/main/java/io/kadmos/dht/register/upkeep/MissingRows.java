@@ -63,7 +63,7 @@ final class MissingRows {
 
     /** A record of the current epoch is undecided here: repair pulls it from the member that holds it. */
     private static Finding finding(SlotEpoch where, CallResult result) {
-        if (!(result instanceof CallResult.Responded(Response.Current(var header, _), _))) {
+        if (!(result instanceof CallResult.Responded(Response.Current(var header, _, _), _))) {
             return Finding.UNDECIDED;
         }
         if (header != null && header.accepted().epoch() == where.epoch()) {

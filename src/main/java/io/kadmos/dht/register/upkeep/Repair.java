@@ -153,7 +153,10 @@ public final class Repair {
         List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_REQUEST, shared.size()));
         whichDiffer(member, now, differing -> whichDiffer(member, differing,
                 still -> Parallel.forEach(still, CONCURRENT_PULLS, (where, done) -> pull(comparison, where, done),
-                        () -> compare(comparison, shared.subList(now.size(), shared.size())))));
+                        () -> {
+                            new EqualSlots(replica, members).confirm(member, now);
+                            compare(comparison, shared.subList(now.size(), shared.size()));
+                        })));
     }
 
     /** Ends the comparison if the member does not respond. */
@@ -165,7 +168,7 @@ public final class Repair {
         List<SlotDigest> digests = among.stream()
                 .map(where -> new SlotDigest(where, replica.rows().digest(where.slot()))).toList();
         members.ask(member, new CompareSlots(digests), SlotPull.CALL, result -> {
-            if (result instanceof CallResult.Responded(Response.DifferingSlots(var slots), _)) {
+            if (result instanceof CallResult.Responded(Response.DifferingSlots(var slots, _), _)) {
                 found.accept(among.stream().filter(where -> slots.contains(where.slot())).toList());
             } else {
                 beingCompared.remove(member);

@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.upkeep;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,19 +38,24 @@ public final class RepairServer {
 
     /** Registers the two handlers. */
     public void register(HandlerRegistry server) {
-        server.on(CompareSlots.class, (request, caller, reply) -> reply.accept(compare(request)));
+        server.on(CompareSlots.class, (request, caller, reply) -> compare(request, reply));
         server.on(ListRows.class, (request, caller, reply) -> list(request, reply));
     }
 
-    private Response compare(CompareSlots request) {
-        List<Slot> differing = request.digests().stream().filter(this::differs)
-                .map(digest -> digest.where().slot()).toList();
-        return new DifferingSlots(differing);
-    }
-
-    private boolean differs(SlotDigest digest) {
-        return replica.table().refusal(digest.where()).isEmpty()
-                && replica.rows().digest(digest.where().slot()) != digest.digest();
+    private void compare(CompareSlots request, Consumer<Response> reply) {
+        List<Slot> differing = new ArrayList<>();
+        List<Slot> equal = new ArrayList<>();
+        for (SlotDigest theirs : request.digests()) {
+            Slot slot = theirs.where().slot();
+            if (replica.table().refusal(theirs.where()).isEmpty()) {
+                (replica.rows().digest(slot) == theirs.digest() ? equal : differing).add(slot);
+            }
+        }
+        if (request.wantsEqual()) {
+            replica.rows().whenDigestsAreDurable(() -> reply.accept(new DifferingSlots(differing, equal)));
+        } else {
+            reply.accept(new DifferingSlots(differing));
+        }
     }
 
     private void list(ListRows request, Consumer<Response> reply) {

@@ -136,7 +136,7 @@ public final class ReplicaProof {
             return Stream.of(new SlotDigest(where, digest), new SlotDigest(where, ~digest));
         }).toList();
         registers.gateway().members().ask(member, new Request.CompareSlots(digests), SlotPull.CALL, result -> {
-            List<Slot> named = result instanceof CallResult.Responded(Response.DifferingSlots(var all), _)
+            List<Slot> named = result instanceof CallResult.Responded(Response.DifferingSlots(var all, _), _)
                     ? all
                     : List.of();
             Map<Integer, List<SlotEpoch>> byMentions = slots.stream()

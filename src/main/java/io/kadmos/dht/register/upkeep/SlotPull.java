@@ -191,7 +191,7 @@ final class SlotPull {
      */
     private void unlessDeleted(Key key, Runnable round, Runnable proceed) {
         members.ask(source, new Query(where, key, Bodies.IF_SMALL), CALL, result -> {
-            boolean isValue = result instanceof CallResult.Responded(Response.Current(var header, _), _)
+            boolean isValue = result instanceof CallResult.Responded(Response.Current(var header, _, _), _)
                     && header != null && !header.tombstone();
             if (isValue) {
                 missing.check(where, key, needsRound -> proceed(needsRound || !isProof, needsRound ? round : proceed));
@@ -205,7 +205,7 @@ final class SlotPull {
     private void pullRecord(Key key, Runnable proceed) {
         Bodies bodies = replica.rows().hasSpaceForAnyRecord() ? Bodies.ALWAYS : Bodies.IF_SMALL;
         members.ask(source, new Query(where, key, bodies), CALL, result -> {
-            if (result instanceof CallResult.Responded(Response.Current(var header, var body), _) && header != null
+            if (result instanceof CallResult.Responded(Response.Current(var header, var body, _), _) && header != null
                     && header.accepted().epoch() == where.epoch() && (body != null || header.tombstone())) {
                 accept(key, new ReplicaValue(header, body).record(header.accepted()), proceed);
             } else {

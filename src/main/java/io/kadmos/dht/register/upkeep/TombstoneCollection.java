@@ -4,24 +4,23 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.register.upkeep.ForgetTimer.Moment;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
  * Drops tombstones of older epochs from a slot that this node has served for {@code forget-after} in its current epoch
  * (protocol.md G1 to G4). By then, no retry of the delete is expected, and no subscriber resumes from a position before
- * it. The time must pass both on the monotonic clock, which a wall clock step cannot shorten, and on the hybrid clock,
- * which determines the age of a position. An absent key counts as accepted at the epoch floor, which outranks every
- * delayed write, so a deleted value stays deleted. A tombstone of the current epoch is never dropped. Event loop only.
+ * it. An absent key counts as accepted at the epoch floor, which outranks every delayed write, so a deleted value stays
+ * deleted. A tombstone of the current epoch is never dropped. Event loop only.
  */
 public final class TombstoneCollection {
 
     /**
      * After {@code renew-after}, one tombstone in this many rows justifies a new epoch. A new epoch pauses the slot,
-     * and a read of a key that was not written since needs all members (protocol.md R9).
+     * and reads of its older records need all members until it is confirmed (protocol.md R9, R34).
      */
     private static final int ROWS_PER_TOMBSTONE = 4;
     /** The approximate disk space of a tombstone and its index entry. */
@@ -30,16 +29,15 @@ public final class TombstoneCollection {
     private static final int NEGLIGIBLE_FRACTION = 100;
 
     private final SlotContext context;
+    private final ForgetTimer timer;
     private final OldTombstones tombstones;
     private final Map<Slot, Moment> activatedAt = new HashMap<>();
     private Moment started = new Moment(Duration.ZERO, 0);
 
-    /** A moment on both clocks. */
-    private record Moment(Duration uptime, long reading) {}
-
     /** Collects in the rows of this node. */
     public TombstoneCollection(SlotContext context) {
         this.context = context;
+        this.timer = new ForgetTimer(context);
         this.tombstones = new OldTombstones(context.table(), context.rows(), context.loop());
     }
 
@@ -48,43 +46,20 @@ public final class TombstoneCollection {
      * happens once the loop has ended.
      */
     public void start() {
-        started = now();
-        whenOld(started, () -> context.table().served().stream()
+        started = timer.now();
+        timer.whenOld(started, () -> context.table().served().stream()
                 .filter(slot -> !activatedAt.containsKey(slot)).forEach(this::forgetAll));
     }
 
     /** A slot has become active. Its tombstones of older epochs are dropped after {@code forget-after}. */
     public void activated(Slot slot) {
-        Moment now = now();
+        Moment now = timer.now();
         activatedAt.put(slot, now);
-        whenOld(now, () -> {
+        timer.whenOld(now, () -> {
             if (now.equals(activatedAt.get(slot))) {
                 forgetAll(slot);
             }
         });
-    }
-
-    private Moment now() {
-        return new Moment(context.loop().uptime(), context.clock().latest());
-    }
-
-    private void whenOld(Moment moment, Runnable task) {
-        context.loop().schedule(left(moment), () -> {
-            context.clock().tick(context.loop().wallTime()); // the hybrid clock does not advance without writes
-            if (left(moment).isPositive()) {
-                whenOld(moment, task);
-            } else {
-                task.run();
-            }
-        });
-    }
-
-    /** Until {@code forget-after} has passed on both clocks; longer if the hybrid clock stands still meanwhile. */
-    private Duration left(Moment since) {
-        Moment now = now();
-        Duration counted = now.uptime.minus(since.uptime);
-        Duration read = Duration.between(HybridClock.time(since.reading), HybridClock.time(now.reading));
-        return context.settings().forgetAfter().minus(counted.compareTo(read) < 0 ? counted : read);
     }
 
     private void forgetAll(Slot slot) {
@@ -104,8 +79,8 @@ public final class TombstoneCollection {
             return false;
         }
         Moment activated = activatedAt.getOrDefault(slot, started);
-        boolean isLongActive = !left(activated).isPositive();
-        Duration active = context.loop().uptime().minus(activated.uptime);
+        boolean isLongActive = !timer.left(activated).isPositive();
+        Duration active = context.loop().uptime().minus(activated.uptime());
         boolean isOld = active.compareTo(context.settings().renewAfter()) > 0;
         boolean areMany = (long) count * ROWS_PER_TOMBSTONE >= context.rows().count(slot);
         // Within the reserve, the records of an older epoch cannot be written again, so the gain must be large.

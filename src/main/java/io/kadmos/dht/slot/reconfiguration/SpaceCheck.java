@@ -171,7 +171,7 @@ final class SpaceCheck {
 
         /** A value of unknown size counts with the maximum size. */
         private static long neededBytes(CallResult result) {
-            if (!(result instanceof CallResult.Responded(Response.Current(var header, var body), _))) {
+            if (!(result instanceof CallResult.Responded(Response.Current(var header, var body, _), _))) {
                 return Body.MAX_VALUE_BYTES;
             }
             if (header == null || header.tombstone()) {

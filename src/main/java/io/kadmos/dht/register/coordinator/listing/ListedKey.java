@@ -43,6 +43,10 @@ final class ListedKey {
         if (isLocked(reported)) {
             return new Verdict.Open();
         }
+        // These members have no row or a hidden tombstone, so the others count as silent (protocol.md R33).
+        if (Votes.cast(configuration, member -> Optional.empty().equals(reported.get(member))).isWon()) {
+            return verdict(Optional.empty());
+        }
         Ballot floor = Ballot.absentIn(configuration.epoch());
         Ballot newest = reported.values().stream().map(row -> accepted(row, floor)).max(Comparator.naturalOrder())
                 .orElse(floor);

@@ -75,9 +75,14 @@ final class RangeResponses {
      *
      * @param body the body of the record that the verdict names; null if no member sent it
      * @param folder the folder under which it is listed; null if there is none
-     * @param endsFolder whether a node omitted the remaining keys of the folder
+     * @param mayHaveValue whether any node listed more than a tombstone
      */
-    record Candidate(Key key, Verdict verdict, @Nullable Body body, @Nullable Bytes folder, boolean endsFolder) {
+    record Candidate(Key key, Verdict verdict, @Nullable Body body, @Nullable Bytes folder, boolean mayHaveValue) {
+
+        /** Whether a node omitted the remaining keys of the folder. */
+        boolean endsFolder() {
+            return folder != null && mayHaveValue;
+        }
 
         /** The value, if the verdict says that there is one. */
         Optional<Found> found() {
@@ -203,25 +208,27 @@ final class RangeResponses {
         if (configuration == null) {
             verdict = new Verdict.Open();
         } else if (first != null && areOfDistinctNodes && isUnlocked(first)
-                && isSameEverywhere(first, copies, slot, configuration)) {
+                && isProved(first, copies, slot, configuration)) {
             verdict = ListedKey.verdict(Optional.of(first));
         } else {
             verdict = ListedKey.judge(configuration, reported(key, slot, configuration));
         }
         Bytes folder = range.folder(key);
         return new Candidate(key, verdict, verdict instanceof Verdict.Value(var proved) ? bodyOf(proved, copies) : null,
-                folder, folder != null && copies.stream().anyMatch(copy -> copy.row().mayHaveValue()));
+                folder, copies.stream().anyMatch(copy -> copy.row().mayHaveValue()));
     }
 
-    /** Whether all members hold this record. That is the usual case, which {@link ListedKey} finds at a higher cost. */
-    private static boolean isSameEverywhere(Summary summary, List<Copy> copies, Slot slot,
-            Configuration configuration) {
+    /**
+     * Whether all members hold this record, which is the usual case, or a quorum does and all began the epoch with it.
+     */
+    private static boolean isProved(Summary summary, List<Copy> copies, Slot slot, Configuration configuration) {
         for (Copy copy : copies) {
             if (!summary.equals(copy.row().summary()) || !copy.page().serves(slot, configuration.epoch())) {
                 return false;
             }
         }
-        return copies.size() == configuration.members().size();
+        return copies.size() == configuration.members().size() || (copies.size() >= configuration.quorum()
+                && copies.stream().anyMatch(copy -> copy.row().isConfirmed()));
     }
 
     /** Under a lock, the record has the old value, although the transaction may have committed. */

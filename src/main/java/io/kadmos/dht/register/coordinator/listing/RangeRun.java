@@ -33,6 +33,8 @@ public final class RangeRun {
 
     /** After this many surveys, a partial page is returned. An empty page is not, while time remains. */
     private static final int SURVEYS_OF_A_PART = 2;
+    /** Reading this many keys costs more than another survey. So does a page that has nothing else. */
+    private static final int MANY_TOMBSTONES = 64;
 
     private final RangeContext context;
     private final KeyRanges asked;
@@ -62,13 +64,30 @@ public final class RangeRun {
             return;
         }
         surveys++;
-        int most = limit - entries.size();
-        RangeSurvey survey = new RangeSurvey(context, left.first(), most, 0, detail, deadline);
-        survey.start(heard -> heard.ifPresentOrElse(replies -> {
-            Merged merged = replies.merge(most);
-            new KeysToRead(context, detail, deadline, reads -> addMerged(merged, reads))
-                    .read(merged.toRead(context.gateway().trustedTime()));
-        }, () -> end(survey.obstacle())));
+        merge(survey(left.first()), merged -> {
+            long undecided = merged.candidates().stream().filter(each -> !each.mayHaveValue()).count();
+            if (undecided < Math.min(MANY_TOMBSTONES, limit - entries.size())) {
+                readUndecided(merged);
+                return;
+            }
+            // Probably one member of a bare quorum has hidden these tombstones before the other (protocol.md R33).
+            Bytes first = Bytes.wrap(merged.candidates().getFirst().key().utf8());
+            merge(survey(left.first().from(first)).withHiddenTombstones(), this::readUndecided);
+        });
+    }
+
+    private RangeSurvey survey(KeyRange range) {
+        return new RangeSurvey(context, range, limit - entries.size(), 0, detail, deadline);
+    }
+
+    private void merge(RangeSurvey survey, Consumer<Merged> merged) {
+        survey.start(heard -> heard.ifPresentOrElse(replies -> merged.accept(replies.merge(limit - entries.size())),
+                () -> end(survey.obstacle())));
+    }
+
+    private void readUndecided(Merged merged) {
+        new KeysToRead(context, detail, deadline, reads -> addMerged(merged, reads))
+                .read(merged.toRead(context.gateway().trustedTime()));
     }
 
     private void addMerged(Merged merged, Map<Key, Resolution> reads) {

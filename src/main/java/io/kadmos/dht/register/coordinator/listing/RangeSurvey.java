@@ -45,6 +45,7 @@ final class RangeSurvey {
     private final Backoff backoff;
     /** Only the first round requests bodies, since their size may be why it did not end in time. */
     private boolean wantsBodies;
+    private boolean wantsHidden;
     private FailureCause obstacle = Reason.TIMED_OUT;
 
     /**
@@ -64,6 +65,12 @@ final class RangeSurvey {
         this.deadline = deadline;
         this.replies = new RangeResponses(gateway.table(), range, since > 0);
         this.backoff = new Backoff(gateway.random());
+    }
+
+    /** Makes the nodes list their hidden tombstones too, by requesting the changes since the first timestamp. */
+    RangeSurvey withHiddenTombstones() {
+        wantsHidden = true;
+        return this;
     }
 
     /** Reports the responses, or empty if the deadline passes before all slots are covered. */
@@ -171,6 +178,6 @@ final class RangeSurvey {
         int wanted = most + 1;
         double share = (double) wanted * duty.epochs().size() / gateway.table().space().count();
         int asked = range.isFolded() ? wanted : (int) Math.ceil(share + DEVIATIONS * Math.sqrt(share));
-        return new ListKeys(range, Math.min(asked, wanted), duty.digest(), since, wantsBodies);
+        return new ListKeys(range, Math.min(asked, wanted), duty.digest(), wantsHidden ? 1 : since, wantsBodies);
     }
 }

@@ -118,7 +118,7 @@ public final class AnyCopyRead {
 
         private void ended(CallResult result) {
             switch (result) {
-                case CallResult.Responded(Response.Current(var header, var body), _) when header != null
+                case CallResult.Responded(Response.Current(var header, var body, _), _) when header != null
                         && !header.tombstone() ->
                     done.accept(new ReplicaValue(header, body).read());
                 case CallResult.Responded(Response.WrongEpoch(var newer), _) when newer

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Votes;
@@ -16,14 +17,16 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 /**
  * The single round trip of a read, which checks whether a quorum agrees. If a quorum holds the highest accepted ballot
  * of the current epoch, or holds nothing, that is the result. A record of an older epoch is the result only if all
- * members hold it. Otherwise an identity round must decide (protocol.md R8, R9). Pure: it takes the members' responses
- * and returns the next step. Event loop only.
+ * members hold it, or began the epoch with it. Otherwise an identity round must decide (protocol.md R8, R9, R34). Pure:
+ * it takes the members' responses and returns the next step. Event loop only.
  */
 final class QuorumRead {
 
     private final Configuration configuration;
     private final Map<Member, ReplicaValue> held = new LinkedHashMap<>();
     private final Votes replies;
+    /** The ballot of the record with which all members began the epoch, if one of them knows it. */
+    private @Nullable Ballot confirmed;
 
     QuorumRead(Configuration configuration) {
         this.configuration = configuration;
@@ -53,9 +56,10 @@ final class QuorumRead {
 
     Step responded(Member member, Response response) {
         return switch (response) {
-            case Response.Current(var header, var body) -> {
+            case Response.Current(var header, var body, var isConfirmed) -> {
                 if (replies.grant(member)) {
                     held.put(member, new ReplicaValue(header, body));
+                    confirmed = isConfirmed && header != null ? header.accepted() : confirmed;
                 }
                 yield step();
             }
@@ -86,10 +90,10 @@ final class QuorumRead {
                 .anyMatch(each -> each.header() != null && each.header().accepted().epoch() == configuration.epoch());
     }
 
-    /** Whether a member has returned a record of an older epoch, which no quorum can confirm (protocol.md R9). */
+    /** Whether a member has returned an unconfirmed record of an older epoch (protocol.md R9). */
     boolean sawOlderEpoch() {
         for (ReplicaValue each : held.values()) {
-            if (each.header() != null && each.header().accepted().epoch() != configuration.epoch()) {
+            if (each.header() != null && !quorumSuffices(each.header().accepted())) {
                 return true;
             }
         }
@@ -107,12 +111,16 @@ final class QuorumRead {
         }
         Ballot greatest = newest.accepted(epoch);
         Votes alike = replies.narrowed(member -> holds(member, greatest));
-        int needed = greatest.epoch() == epoch ? configuration.quorum() : configuration.members().size();
+        int needed = quorumSuffices(greatest) ? configuration.quorum() : configuration.members().size();
         if (alike.granted() >= needed) {
             return new Step.Agreed(newest, alike.granting());
         }
         boolean mayAgree = replies.open() > 0 && (!hasQuorum() || alike.possible() >= needed);
         return mayAgree ? new Step.Wait() : new Step.Disagreement();
+    }
+
+    private boolean quorumSuffices(Ballot accepted) {
+        return accepted.epoch() == configuration.epoch() || accepted.equals(confirmed);
     }
 
     private boolean holds(Member member, Ballot accepted) {

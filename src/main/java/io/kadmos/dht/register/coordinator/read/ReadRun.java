@@ -284,7 +284,7 @@ public final class ReadRun {
         }
 
         private void onBodyResponse(CallResult result, ReplicaValue agreed, List<Member> others) {
-            if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)
+            if (result instanceof CallResult.Responded(Response.Current(var header, var body, _), _)
                     && body != null && header != null && header.equals(agreed.header())) {
                 finish(new Ending.Agreed(new ReplicaValue(header, body)));
             } else if (hasAskedEarly) {

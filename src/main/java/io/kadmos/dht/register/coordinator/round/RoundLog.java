@@ -89,7 +89,7 @@ public final class RoundLog implements RoundTrace {
 
     private static String word(Response response) {
         return switch (response) {
-            case Response.Current(var header, _) -> header == null
+            case Response.Current(var header, _, _) -> header == null
                     ? "nothing"
                     : header.unlocked().tombstone()
                             ? "tombstone"
@@ -111,7 +111,7 @@ public final class RoundLog implements RoundTrace {
 
     private static Optional<Version> version(Response response) {
         @Nullable RecordHeader header = switch (response) {
-            case Response.Current(var held, _) -> held;
+            case Response.Current(var held, _, _) -> held;
             case Response.Promised(var held, _, _, _, _) -> held;
             default -> null; // no other response carries a record header
         };

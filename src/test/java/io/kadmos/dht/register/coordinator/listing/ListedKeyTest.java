@@ -49,9 +49,16 @@ class ListedKeyTest {
 
     @Test
     void aRecordThatOneMemberAcceptedMayNotBeChosen() {
-        assertThat(judge(value(EPOCH, 7), null, null)).isEqualTo(OPEN);
+        assertThat(judge(value(EPOCH, 7), null)).isEqualTo(OPEN);
+        assertThat(judge(tombstone(EPOCH, 7), null)).isEqualTo(OPEN);
         assertThat(judge(value(EPOCH, 7), tombstone(EPOCH, 8), value(EPOCH, 7))).isEqualTo(OPEN);
         assertThat(judge(value(EPOCH, 7))).isEqualTo(OPEN);
+    }
+
+    @Test
+    void aMajorityWithoutRowsDecidesAsIfTheOtherMemberWereSilent() {
+        assertThat(judge(value(EPOCH, 7), null, null)).isEqualTo(NOTHING);
+        assertThat(judge(tombstone(EPOCH, 7), null, null)).isEqualTo(NOTHING);
     }
 
     @Test

@@ -24,7 +24,7 @@ final class OlderEpochReadMutant {
 
     static Step responded(QuorumRead read, Member member, Response response) {
         Step step = read.responded(member, response);
-        if (response instanceof Response.Current(var header, var body)) {
+        if (response instanceof Response.Current(var header, var body, _)) {
             Map<Member, ReplicaValue> all = HELD.computeIfAbsent(read, _ -> new HashMap<>());
             all.put(member, new ReplicaValue(header, body));
             int quorum = ((Configuration) Private.get(read, "configuration")).quorum();

@@ -24,7 +24,7 @@ final class ReadWithoutIdentityRoundMutant {
     static Step responded(QuorumRead read, Member member, Response response) {
         Step step = read.responded(member, response);
         List<ReplicaValue> responses = RESPONSES.computeIfAbsent(read, _ -> new ArrayList<>());
-        if (response instanceof Response.Current(var header, var body)) {
+        if (response instanceof Response.Current(var header, var body, _)) {
             responses.add(new ReplicaValue(header, body));
         }
         boolean undecided = step instanceof Step.Wait || step instanceof Step.Disagreement;
