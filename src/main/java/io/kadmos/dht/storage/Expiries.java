@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk;
@@ -20,6 +21,11 @@ public final class Expiries {
 
     private final Disk disk;
     private final Rows rows;
+    /** No entry is earlier. A scan from the start of the table would step over RocksDB's marker of each deleted one. */
+    private long earliestMillis;
+    /** The earliest entry that the running scans may have missed. */
+    private long earliestAdded;
+    private int scans;
 
     Expiries(Disk disk, Rows rows) {
         this.disk = disk;
@@ -44,11 +50,30 @@ public final class Expiries {
      * @param after the entry after which the list starts; null to start at the beginning
      */
     public void list(@Nullable Expiry after, long untilMillis, int limit, Consumer<List<Expiry>> listed) {
-        byte[] from = after == null ? Layout.firstExpiry() : Layout.next(after.entry());
-        disk.scan(from, Layout.expiriesAfter(untilMillis), Bounds.of(limit),
-                scanned -> listed.accept(scanned instanceof Scanned.Entries(var entries, _)
-                        ? entries.stream().map(entry -> Expiry.of(entry.key())).toList()
-                        : List.of()));
+        long startMillis = Math.min(earliestMillis, untilMillis);
+        byte[] from = after == null ? Layout.expiriesAfter(startMillis - 1) : Layout.next(after.entry());
+        earliestAdded = scans++ == 0 ? Long.MAX_VALUE : earliestAdded;
+        disk.scan(from, Layout.expiriesAfter(untilMillis), Bounds.of(limit), scanned -> {
+            scans--;
+            if (!(scanned instanceof Scanned.Entries(var entries, _))) {
+                listed.accept(List.of());
+                return;
+            }
+            List<Expiry> found = entries.stream().map(entry -> Expiry.of(entry.key())).toList();
+            if (after == null) {
+                earliestMillis = Math.min(earliestAdded, found.isEmpty() ? untilMillis : found.getFirst().atMillis());
+            }
+            listed.accept(found);
+        });
+    }
+
+    /** Notes a stored record, which may have expired long ago if it comes from repair or a state transfer. */
+    void stored(@Nullable StoredRecord record) {
+        if (record != null && record.header().expiresAtMillis() != RecordHeader.NEVER) {
+            long atMillis = Math.max(0, record.header().expiresAtMillis());
+            earliestMillis = Math.min(earliestMillis, atMillis);
+            earliestAdded = Math.min(earliestAdded, atMillis);
+        }
     }
 
     /** Reports whether the row matches an entry. Deletes an entry that an intact row contradicts. */

@@ -159,11 +159,6 @@ final class Layout {
         return buffer.array();
     }
 
-    /** The key before all expiry entries. */
-    static byte[] firstExpiry() {
-        return new byte[]{EXPIRIES};
-    }
-
     /** The first key after all expiry entries up to and including a time. */
     static byte[] expiriesAfter(long millis) {
         return ByteBuffer.allocate(1 + Long.BYTES).put(EXPIRIES).putLong(millis + 1).array();

@@ -65,6 +65,7 @@ public final class Rows {
     private final ConfirmedSlots confirmed = new ConfirmedSlots();
     private final KeyOrder keyOrder;
     private final RowEdits edits;
+    private final Expiries expiries;
     private final Map<Slot, DigestRecount> recounts = new HashMap<>();
     private final KeyChangeLog changes = new KeyChangeLog();
     private Consumer<UploadId> uploadListener = upload -> {};
@@ -89,6 +90,7 @@ public final class Rows {
         this.transactions = new TransactionRows(disk, format);
         this.loader = new RowLoader(disk, cached, bodies, ceiling, digests.segments(),
                 new RowLoader.Listeners(corruptionListener, events));
+        this.expiries = new Expiries(disk, this);
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
         this.edits = new RowEdits(digests, index, bodies, complete);
@@ -272,6 +274,7 @@ public final class Rows {
     private Row.PendingWrite replace(Row row, @Nullable StoredRecord record, List<Edit> batch) {
         batch.addAll(edits.of(row, record));
         transactions.edit(row, record, batch);
+        expiries.stored(record);
         Row.PendingWrite write = replaceInMemory(row, record);
         recounted(row, record);
         return write;
@@ -423,7 +426,7 @@ public final class Rows {
 
     /** The values in the order in which they expire. */
     public Expiries expiries() {
-        return new Expiries(disk, this);
+        return expiries;
     }
 
     /** The locked keys and the transaction records. */

@@ -23,6 +23,7 @@ public final class ManualDisk implements Disk {
     private boolean keepsNextResponse;
     private final Queue<Runnable> keptResponses = new ArrayDeque<>();
     private long durableEdits;
+    private byte[] lastScanStart = {};
 
     @Override
     public void write(List<Edit> batch, Runnable durable) {
@@ -51,6 +52,7 @@ public final class ManualDisk implements Disk {
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+        lastScanStart = from;
         if (unreadable || from[0] == failingTable) {
             reply.accept(new Scanned.Unreadable("for now"));
             return;
@@ -147,6 +149,10 @@ public final class ManualDisk implements Disk {
                 entry.getValue()[entry.getValue().length / 2] ^= 1;
             }
         }
+    }
+
+    byte[] lastScanStart() {
+        return lastScanStart;
     }
 
     /** The number of keys with the given first byte. */
