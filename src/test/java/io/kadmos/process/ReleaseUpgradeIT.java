@@ -162,7 +162,7 @@ final class ReleaseUpgradeIT {
                 .body(), Objects::nonNull);
     }
 
-    private static Release previousRelease() throws Exception {
+    static Release previousRelease() throws Exception {
         Tool.Result build = Tool.named("bash").run(".ci/previous-release");
         assertThat(build.status()).as(build.output()).isZero();
         return new Release(Path.of(build.output().lines().toList().getLast()), JavaCommand.withoutCache());
@@ -189,7 +189,7 @@ final class ReleaseUpgradeIT {
                 .map(node -> node.get("version").asString()).hasSameSizeAs(NAMES).containsOnly(release.version()));
     }
 
-    private record Release(Path jar, JavaCommand java) {
+    record Release(Path jar, JavaCommand java) {
 
         String version() {
             return jar.getFileName().toString().replaceAll("^kadmos-|\\.jar$", "");
