@@ -160,7 +160,8 @@ public final class Rows {
      */
     public boolean hasSpaceFor(Row row, StoredRecord record) {
         int bytes = record.body().value().length();
-        return record.header().tombstone() || (row.valueBytes() > 0 && bytes <= ALWAYS_REPLACED_BYTES)
+        return record.header().tombstone()
+                || (bytes <= ALWAYS_REPLACED_BYTES && (row.valueBytes() > 0 || isRewrite(row, record)))
                 || (row.isLocked() && record.header().lock() == null) || row.key().isOfAccessDocument()
                 || bytes < disk.bytesUntilReserve() || (isRewrite(row, record) && bytes < disk.bytesForRewrites());
     }

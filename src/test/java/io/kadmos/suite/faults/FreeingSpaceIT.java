@@ -26,7 +26,7 @@ final class FreeingSpaceIT {
     private record Freeing(String key, String method, String path, String body) {}
 
     private static final List<Freeing> REQUESTS = List.of(new Freeing("plain", "DELETE", "/kv/plain", ""),
-            new Freeing("file", "DELETE", "/dav/file", ""),
+            new Freeing("file", "DELETE", "/dav/file", ""), new Freeing("folder/file", "DELETE", "/dav/folder", ""),
             new Freeing("guarded", "DELETE", "/kv/guarded?lockKey=lock&ID=me", ""),
             new Freeing("lock", "UNLOCK", "/kv/lock", "{\"ID\":\"me\"}"),
             new Freeing("lock2", "UNLOCK", "/kv/lock2", ""),
@@ -37,6 +37,7 @@ final class FreeingSpaceIT {
         try (TestVolume volume = TestVolume.inMemory(directory, 96);
                 RunningGateway node = RunningGateway.start("--kadmos.storage.engine=rocksdb",
                         "--kadmos.node.data-dir=" + directory, "--kadmos.node.name=alone")) {
+            assertThat(node.send("MKCOL", "/dav/folder", "").statusCode()).isEqualTo(201);
             for (Freeing each : REQUESTS) {
                 assertThat(node.send(each.key.startsWith("lock") ? "LOCK" : "PUT", "/kv/" + each.key, HOLDER)
                         .statusCode()).isIn(200, 201);
