@@ -65,7 +65,7 @@ public final class Outcomes {
     }
 
     private static Problem withFields(Problem problem, FailureCause cause) {
-        return cause instanceof FailureCause.CorruptKey(var key, _)
+        return cause instanceof FailureCause.CorruptKey(var key, _, _)
                 ? problem.with(CORRUPT, true).with(KEY, key.isInternal() ? null : key.text())
                 : problem;
     }
@@ -91,14 +91,18 @@ public final class Outcomes {
                 "a majority of the key's replicas must store it, but the"
                         + " disks of these nodes are full: " + String.join(", ", full) + "; free space there"
                         + (silent.isEmpty() ? "" : ", or start the silent nodes: " + String.join(", ", silent));
-            case FailureCause.CorruptKey(var key, var silent) -> describeCorruption(key, silent);
+            case FailureCause.CorruptKey(var key, var silent, var errors) -> describeCorruption(key, silent, errors);
         };
     }
 
-    private static String describeCorruption(Key key, List<String> silent) {
+    private static String describeCorruption(Key key, List<String> silent, List<String> accessErrors) {
         String what = key.isInternal()
                 ? "a chunk or another internal record of this request"
                 : "the key \"" + key.text() + '"';
+        if (!accessErrors.isEmpty()) {
+            return what + " cannot be read, but may be intact: " + String.join("; ", accessErrors)
+                    + "; the user of a node must be able to open all files in its data directory";
+        }
         return silent.isEmpty()
                 ? what + " is corrupt on too many replicas; an operator must find it with GET /cluster/damaged, and"
                         + " discard its corrupt copies with POST /cluster/damaged"

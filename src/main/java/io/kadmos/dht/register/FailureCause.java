@@ -29,6 +29,13 @@ public sealed interface FailureCause
      * @param key may be an internal key that the operation needs
      * @param silent the sorted names of the nodes whose return could still complete a quorum; empty if only an operator
      *     can make the key readable
+     * @param accessErrors the nodes that cannot open a file of the key, each with the file and the cause
      */
-    record CorruptKey(Key key, List<String> silent) implements FailureCause {}
+    record CorruptKey(Key key, List<String> silent, List<String> accessErrors) implements FailureCause {
+
+        /** Every member can open its files. */
+        public CorruptKey(Key key, List<String> silent) {
+            this(key, silent, List.of());
+        }
+    }
 }

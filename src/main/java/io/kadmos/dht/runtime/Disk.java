@@ -149,8 +149,16 @@ public interface Disk {
 
         /**
          * The key may have a value, but the disk cannot read it. This is never the same as absent (protocol.md R14).
+         *
+         * @param isInaccessible whether a file could not even be opened, which says nothing about its content
          */
-        record Unreadable(String reason) implements Reading {}
+        record Unreadable(String reason, boolean isInaccessible) implements Reading {
+
+            /** The content is corrupt, or the device has failed to return it. */
+            public Unreadable(String reason) {
+                this(reason, false);
+            }
+        }
     }
 
     /** One entry of a scan. */

@@ -92,7 +92,7 @@ public final class BodyTable {
         return switch (reading) {
             case Reading.Found(var value) -> row.with(value).map(RowContent::intact).orElse(RowContent.CORRUPT);
             case Reading.Absent() -> RowContent.CORRUPT;
-            case Reading.Unreadable _ -> RowContent.UNREADABLE;
+            case Reading.Unreadable error -> RowContent.unreadable(error);
         };
     }
 

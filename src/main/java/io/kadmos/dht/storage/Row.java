@@ -32,6 +32,7 @@ public final class Row {
     /** Whether every response to the PREPARE of the promised ballot has left an early ACCEPT possible. */
     private boolean allowsEarlyAccept;
     private boolean corrupt;
+    private @Nullable String accessError;
     /** The row on the disk, if that is intact but its separate value was skipped or is corrupt. */
     private StoredRow.@Nullable Separate withoutValue;
     private @Nullable PendingWrite newestWrite;
@@ -81,6 +82,15 @@ public final class Row {
     /** Whether the copy on the disk is corrupt and has not been replaced yet. */
     public boolean isCorrupt() {
         return corrupt;
+    }
+
+    /** Why a file could not be opened, if the row counts as corrupt for that reason alone (protocol.md R14). */
+    public Optional<String> accessError() {
+        return Optional.ofNullable(accessError).filter(_ -> corrupt);
+    }
+
+    void setAccessError(@Nullable String error) {
+        accessError = error;
     }
 
     /** The lowest ballot that this register still accepts in an epoch (protocol.md R2, R15). */

@@ -82,7 +82,7 @@ final class RowLoader {
         disk.get(Layout.row(slot, key), reading -> {
             switch (reading) {
                 case Reading.Absent() -> arrived(slot, key, RowContent.ABSENT, null);
-                case Reading.Unreadable _ -> arrived(slot, key, RowContent.UNREADABLE, null);
+                case Reading.Unreadable error -> arrived(slot, key, RowContent.unreadable(error), null);
                 case Reading.Found(var bytes) -> found(slot, key, RowFormat.read(bytes).orElse(null), skipsValue);
             }
         });
@@ -120,6 +120,7 @@ final class RowLoader {
         }
         Row row = content.isCorrupt() ? corrupt(slot, key, content.isReadError()) : row(slot, key, content.record());
         row.lacksValueOf(withoutValue);
+        row.setAccessError(content.accessError());
         cached.add(row);
         handOver(key);
         if (content.isReadError() && row.isCorrupt() && cached.remove(row)) {

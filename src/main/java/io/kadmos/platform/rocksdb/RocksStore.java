@@ -295,7 +295,7 @@ final class RocksStore implements AutoCloseable {
         try {
             return Optional.of(reading(database.get(fromMemory, key)));
         } catch (RocksDBException e) {
-            return isIncomplete(e) ? Optional.empty() : Optional.of(new Reading.Unreadable(describe(e)));
+            return isIncomplete(e) ? Optional.empty() : Optional.of(unreadable(e));
         }
     }
 
@@ -315,7 +315,7 @@ final class RocksStore implements AutoCloseable {
         try {
             return reading(database.get(how, key));
         } catch (RocksDBException e) {
-            return new Reading.Unreadable(describe(e));
+            return unreadable(e);
         }
     }
 
@@ -456,6 +456,11 @@ final class RocksStore implements AutoCloseable {
 
     private static Reading reading(byte @Nullable [] value) {
         return value == null ? new Reading.Absent() : new Reading.Found(value);
+    }
+
+    private static Reading unreadable(RocksDBException e) {
+        String reason = describe(e);
+        return new Reading.Unreadable(reason, reason.contains("While open a file") && !reason.contains("No such file"));
     }
 
     private static boolean isIncomplete(RocksDBException e) {

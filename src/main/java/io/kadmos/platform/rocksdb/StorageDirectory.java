@@ -238,7 +238,7 @@ public final class StorageDirectory implements AutoCloseable {
         return new StorageException("data directory " + path.toAbsolutePath().normalize() + " " + problem);
     }
 
-    private static String describe(IOException e) {
+    static String describe(IOException e) {
         return switch (e) {
             case NotDirectoryException file -> file.getFile() + " is not a directory";
             case AccessDeniedException file -> file.getFile() + ": permission denied";

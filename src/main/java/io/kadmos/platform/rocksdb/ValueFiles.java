@@ -5,10 +5,12 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -55,10 +57,12 @@ final class ValueFiles {
     private static final byte[] IN_FILE = {};
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}");
     private static final Bounds PAGE = Bounds.of(4_096);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final Path directory;
     private final RocksStore store;
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
     private final PinnedFiles pins = new PinnedFiles(this::delete);
     private boolean mayExist;
     private boolean isOn;
@@ -127,10 +131,21 @@ final class ValueFiles {
             if (isRetry && reference.equals(tried)) {
                 if (content instanceof Reading.Absent) {
                     LOG.warn("the value file {} is missing", file(reference.orElseThrow().number));
+                } else if (content instanceof Reading.Unreadable(var reason, _)) {
+                    warnRarely(reason);
                 }
                 return content;
             }
             tried = reference;
+        }
+    }
+
+    /** A read error is not cached, so every request and every repair meets it again. */
+    private void warnRarely(String reason) {
+        long due = nextWarningNanos.get();
+        long now = System.nanoTime();
+        if (now - due >= 0 && nextWarningNanos.compareAndSet(due, now + WARNING_INTERVAL.toNanos())) {
+            LOG.warn("cannot read the file of a value: {}", reason);
         }
     }
 
@@ -146,6 +161,8 @@ final class ValueFiles {
             return new Reading.Found(value);
         } catch (NoSuchFileException _) {
             return new Reading.Absent();
+        } catch (FileSystemException e) { // of opening the file
+            return new Reading.Unreadable(StorageDirectory.describe(e), true);
         } catch (IOException e) {
             return new Reading.Unreadable(e.toString());
         }

@@ -131,7 +131,7 @@ class SimulatedDiskTest {
         disk.get(bytes(key), reading -> found.add(switch (reading) {
             case Reading.Found(var value) -> new String(value, StandardCharsets.UTF_8);
             case Reading.Absent() -> "absent";
-            case Reading.Unreadable(var reason) -> reason;
+            case Reading.Unreadable(var reason, _) -> reason;
         }));
         scheduler.runUntil(scheduler.nowNanos() + SECOND);
         return found.getFirst();
