@@ -45,7 +45,6 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
-import io.kadmos.dht.storage.WatchedDisk;
 
 /** Wires the parts of a node that read and write keys, serve as a replica, and repair it. Event loop only. */
 final class RegisterParts {
@@ -151,8 +150,8 @@ final class RegisterParts {
     }
 
     /** Registers the handlers of requests about registers. */
-    void register(HandlerRegistry registry, WatchedDisk disk) {
-        new ReplicaProof(replica, client, corruptionRepair, disk).register(registry);
+    void register(HandlerRegistry registry) {
+        new ReplicaProof(replica, client, corruptionRepair).register(registry);
         server.register(registry);
         rangeServer.register(registry);
         changeServer.register(registry);

@@ -2,11 +2,9 @@ package io.kadmos.dht.storage;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
@@ -33,7 +31,6 @@ public final class WatchedDisk implements Disk {
     private final long readErrorToleranceSeconds;
     private final UnreadableRanges unreadable;
     private final WriteHold hold = new WriteHold();
-    private @Nullable Unfinished lastWrite;
     private long seconds;
     private Health health = Health.HEALTHY;
 
@@ -51,7 +48,6 @@ public final class WatchedDisk implements Disk {
     private static final class Unfinished {
 
         private final long began;
-        private final List<Runnable> waiting = new ArrayList<>();
         private boolean ended;
 
         private Unfinished(long began) {
@@ -96,21 +92,10 @@ public final class WatchedDisk implements Disk {
     public void write(List<Edit> batch, Runnable durable) {
         Unfinished write = begin();
         Runnable report = hold.pass(durable);
-        lastWrite = write;
         disk.write(batch, () -> {
             end(write);
             report.run();
-            write.waiting.forEach(Runnable::run);
         });
-    }
-
-    /** Runs an action once all batches that have been submitted are durable, which may be at once. */
-    public void afterWrites(Runnable action) {
-        if (lastWrite == null || lastWrite.ended) {
-            action.run();
-        } else {
-            lastWrite.waiting.add(action);
-        }
     }
 
     /** The hold on this disk's writes. */

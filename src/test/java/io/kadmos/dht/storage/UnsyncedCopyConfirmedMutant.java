@@ -5,7 +5,7 @@ final class UnsyncedCopyConfirmedMutant {
 
     private UnsyncedCopyConfirmedMutant() {}
 
-    static void afterWrites(WatchedDisk disk, Runnable action) {
+    static void whenDigestsAreDurable(Rows rows, Runnable action) {
         action.run();
     }
 }

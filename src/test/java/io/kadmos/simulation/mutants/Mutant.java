@@ -144,7 +144,7 @@ enum Mutant {
             "register.upkeep.SlotPull#startAsProof"),
     /** A replication check does not wait for the disk. */
     UNSYNCED_COPY_CONFIRMED(Shape.CHECK_BESIDE_SLOW_DISK, "storage.UnsyncedCopyConfirmedMutant",
-            "storage.WatchedDisk#afterWrites"),
+            "storage.Rows#whenDigestsAreDurable"),
     /** The messages of another cluster count. */
     ANY_CLUSTER_COUNTS(Shape.TWO_CLUSTERS, "rpc.AnyClusterCountsMutant", "rpc.Standing#of"),
     /** The messages of another cluster count until the first handshake. */

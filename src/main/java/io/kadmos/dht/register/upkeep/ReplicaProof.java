@@ -27,7 +27,6 @@ import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
-import io.kadmos.dht.storage.WatchedDisk;
 
 /**
  * Proves that this node's replicas durably hold every write that was acknowledged before a check began, or a later
@@ -50,7 +49,6 @@ public final class ReplicaProof {
     private final ReplicaContext replica;
     private final RegisterClient registers;
     private final CorruptionRepair corruption;
-    private final WatchedDisk disk;
     private final MissingRows missing;
     /** Checks are numbered in the order of their first requests. */
     private final SequencedMap<Id, Long> checks = new LinkedHashMap<>();
@@ -64,12 +62,10 @@ public final class ReplicaProof {
     private record Comparison(SlotEpoch where, Member member) {}
 
     /** Compares nothing until a request arrives. */
-    public ReplicaProof(ReplicaContext replica, RegisterClient registers, CorruptionRepair corruption,
-            WatchedDisk disk) {
+    public ReplicaProof(ReplicaContext replica, RegisterClient registers, CorruptionRepair corruption) {
         this.replica = replica;
         this.registers = registers;
         this.corruption = corruption;
-        this.disk = disk;
         this.missing = new MissingRows(registers.gateway());
     }
 
@@ -158,7 +154,7 @@ public final class ReplicaProof {
 
     /** Digests and rows include writes that are not synced yet. */
     private void recordOnceDurable(Member member, List<SlotEpoch> slots, long check, Runnable done) {
-        disk.afterWrites(() -> {
+        replica.rows().whenDigestsAreDurable(() -> {
             slots.forEach(where -> proven.put(new Comparison(where, member), check));
             done.run();
         });
