@@ -8,8 +8,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Machine;
+import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests a disk rollback under a running process, as when a VM is restored with its memory (protocol.md B9). */
@@ -42,6 +47,20 @@ class LiveRollbackTest {
         restored.terminate(() -> restored.boot(restored.endpoint()));
         three.pass(SETTLE);
         assertThat(reportsRollback()).as("%s", restored).isTrue();
+    }
+
+    /** The write is admitted before any verifier has responded. */
+    @Test
+    void aWriteThatArrivesDuringTheStartIsNotApplied() {
+        restored.crash();
+        Partition alone = three.isolate(1);
+        restored.boot(restored.endpoint());
+        three.until(restored::isServing);
+        var write = restored.node().orElseThrow().write(Key.of("key-0"), three.mutation(new Effect.Delete()),
+                Call.within(SETTLE));
+        three.network().heal(alone);
+
+        assertThat(three.join(write)).isInstanceOf(NotApplied.class);
     }
 
     private boolean reportsRollback() {
