@@ -109,8 +109,11 @@ final class HiddenTombstonesIT {
         for (String line : List.of("{\"put\":\"%s\",\"text\":\"x\"}\n", "{\"delete\":\"%s\"}\n")) {
             String batch = IntStream.range(0, KEYS).mapToObj(i -> line.replace("%s", prefix + i))
                     .collect(Collectors.joining());
-            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> node.post("/kv/", batch)
-                    .body().lines().filter(result -> result.contains("\"status\":20")).count() == KEYS);
+            HttpRequest.Builder request = node.request("/kv/").timeout(TIMEOUT)
+                    .header("Content-Type", "application/x-ndjson").POST(HttpRequest.BodyPublishers.ofString(batch));
+            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(() -> assertThat(node.send(request, BodyHandlers.ofString()).body().lines())
+                            .hasSize(KEYS).allMatch(result -> result.contains("\"status\":20")));
         }
     }
 
