@@ -31,6 +31,24 @@ public final class KeyOrder {
         this.tombstones = new IndexedTombstones(disk, index);
     }
 
+    /** The first disk key of the index. */
+    public static byte[] firstKey() {
+        return Layout.index()[0];
+    }
+
+    /** Whether an edit takes an entry of the index out of listings. Callable from any thread. */
+    public static boolean hidesOrRemovesAnEntry(Disk.Edit edit) {
+        byte[] value = edit.value();
+        return Layout.isIndexed(edit.key()) && (value == null
+                || (TombstoneEntry.of(new Disk.Entry(edit.key(), value)) instanceof TombstoneEntry entry
+                        && entry.isHidden()));
+    }
+
+    /** The first disk key after the index. */
+    public static byte[] endKey() {
+        return Layout.index()[1];
+    }
+
     /** The entries of deleted keys. */
     public IndexedTombstones tombstones() {
         return tombstones;

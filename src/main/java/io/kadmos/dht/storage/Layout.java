@@ -112,6 +112,10 @@ final class Layout {
         return ByteBuffer.allocate(1 + point.length).put(INDEX).put(point).array();
     }
 
+    static boolean isIndexed(byte[] diskKey) {
+        return diskKey.length > 0 && diskKey[0] == INDEX;
+    }
+
     /** The key range of the index; the end is exclusive. */
     static byte[][] index() {
         return new byte[][]{{INDEX}, {INDEX + 1}};

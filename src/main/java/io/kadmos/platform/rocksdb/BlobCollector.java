@@ -251,6 +251,11 @@ final class BlobCollector implements AutoCloseable {
         return database.getLongProperty("rocksdb." + name);
     }
 
+    /** The options of a compaction that {@link #cancel} aborts. */
+    CompactRangeOptions compactionOptions() {
+        return compaction;
+    }
+
     /** Aborts the running compaction and all later ones. */
     void cancel() {
         compaction.setCanceled(true);

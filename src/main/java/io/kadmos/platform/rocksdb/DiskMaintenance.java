@@ -105,6 +105,8 @@ final class DiskMaintenance implements AutoCloseable {
                 compactTables(beganNanos);
             } else if (isPassDue()) {
                 pass(beganNanos);
+            } else if (freeSpace.freeBytes() > 0 && store.indexCompaction().isDue(store.tablesBytes())) {
+                store.indexCompaction().run();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -111,6 +111,7 @@ final class RocksStore implements AutoCloseable {
     private final long tableBytes;
     private final CorruptTables corruption;
     private final BlobCollector blobs;
+    private final IndexCompaction index;
     private boolean usesBlobs;
     private volatile long blobBytes;
     private volatile long tablesBytes;
@@ -131,6 +132,7 @@ final class RocksStore implements AutoCloseable {
         durableEdits = database.getLatestSequenceNumber();
         synced = SyncedPosition.open(path, durableEdits);
         blobs = new BlobCollector(database, options, path);
+        index = new IndexCompaction(database, blobs.compactionOptions());
         Files.deleteIfExists(consent);
         measure();
     }
@@ -196,6 +198,10 @@ final class RocksStore implements AutoCloseable {
         return blobs;
     }
 
+    IndexCompaction indexCompaction() {
+        return index;
+    }
+
     /** Applies batches in their order, all in one write; once it returns they are as durable as the settings ask. */
     void commit(List<List<Edit>> batches) throws RocksDBException {
         long replacedBytes = 0;
@@ -203,6 +209,7 @@ final class RocksStore implements AutoCloseable {
             for (List<Edit> batch : batches) {
                 for (Edit edit : batch) {
                     add(all, edit);
+                    index.count(edit);
                     replacedBytes += edit.replacedBytes();
                 }
             }
