@@ -3,6 +3,7 @@ package io.kadmos.dht.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
@@ -42,11 +43,22 @@ public final class Fanout {
 
     /** Sends the first wave now, and the second wave after this delay at the latest. */
     public void start(int firstWave, EventLoop loop, Duration delay) {
+        start(firstWave, loop, delay, (_, _) -> Duration.ZERO);
+    }
+
+    /** Like the other {@code start}. After the delay, {@code grace} may give the members asked so far more time. */
+    public void start(int firstWave, EventLoop loop, Duration delay,
+            BiFunction<List<Member>, Duration, Duration> grace) {
         isStarted = true;
         hedge.cancel();
         hedge = loop.schedule(delay, () -> {
-            overdue.run();
-            widen();
+            Duration more = grace.apply(asked(), delay);
+            if (more.isPositive()) {
+                start(firstWave, loop, more);
+            } else {
+                overdue.run();
+                widen();
+            }
         });
         ask(firstWave);
     }

@@ -12,6 +12,7 @@ final class PeerTiming {
     private long overdueSinceNanos;
     private long progressNanos;
     private long newestAnsweredNanos;
+    private long lastResponseNanos;
 
     /** Seeds the estimate with the round-trip times measured for other peers (RFC 9040). */
     PeerTiming(RoundTripEstimator others) {
@@ -45,9 +46,14 @@ final class PeerTiming {
         isOverdue = true;
     }
 
-    void responded(long callBeganNanos) {
+    void responded(long callBeganNanos, long nowNanos) {
+        lastResponseNanos = nowNanos;
         isOverdue = false;
         newestAnsweredNanos = Math.max(newestAnsweredNanos, callBeganNanos);
+    }
+
+    long lastResponseNanos() {
+        return lastResponseNanos;
     }
 
     /** Whether the peer has responded to a call that began after this time. */

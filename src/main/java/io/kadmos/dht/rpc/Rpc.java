@@ -148,6 +148,11 @@ public final class Rpc implements Caller, HandlerRegistry {
         return client.overdueFor(peer);
     }
 
+    /** The time since a peer last responded to any call; zero for this node itself. */
+    public Duration silentFor(Id peer) {
+        return client.silentFor(peer);
+    }
+
     /** Whether half of the calls that a peer may have are in flight, and it has accepted a record within a second. */
     public boolean isBusy(Id peer) {
         return client.isBusy(peer);

@@ -157,6 +157,10 @@ final class RpcClient {
         return Duration.ofNanos(peers.overdueNanos(peer, nowNanos()));
     }
 
+    Duration silentFor(Id peer) {
+        return Duration.ofNanos(peer.equals(channel.self()) ? 0 : nowNanos() - peers.of(peer).lastResponseNanos());
+    }
+
     boolean isBusy(Id peer) {
         return peers.isBusy(peer, nowNanos());
     }
@@ -202,9 +206,9 @@ final class RpcClient {
             if (call.to().endpoint().equals(from.endpoint())) {
                 channel.prove(from.endpoint());
             }
-            call.peer().responded(call.sinceNanos());
+            long nowNanos = nowNanos();
+            call.peer().responded(call.sinceNanos(), nowNanos);
             if (small && call.wasSentOnce()) {
-                long nowNanos = nowNanos();
                 peers.responded(call.peer(), nowNanos - call.sinceNanos());
                 call.peer().lowest().sample(nowNanos - call.sinceNanos(), nowNanos);
             }

@@ -129,7 +129,7 @@ final class LoadedCluster {
         int recovered = 0;
         for (int second = 0; second < recovered + 5; second++) {
             pass(1);
-            if (!load.sentBetween(began + second, began + second + 1).isHealthy()) {
+            if (!load.isHealthy(load.sentBetween(began + second, began + second + 1))) {
                 recovered = second + 1;
             }
             if (recovered > limit) {
@@ -148,7 +148,7 @@ final class LoadedCluster {
         pass(2);
         Tally before = load.total();
         pass(4);
-        return load.total().minus(before).isHealthy();
+        return load.isHealthy(load.total().minus(before));
     }
 
     /** Raises the load slowly, because the first seconds also let the nodes measure their round trips. */
@@ -156,6 +156,14 @@ final class LoadedCluster {
         for (int step = 1; step <= RAMP_STEPS; step++) {
             load.rate(rate * step / RAMP_STEPS);
             pass(2);
+        }
+    }
+
+    /** Raises the load in equal steps of one second. */
+    void rampTo(double rate, int seconds) {
+        for (int second = 1; second <= seconds; second++) {
+            load.rate(rate * second / seconds);
+            pass(1);
         }
     }
 

@@ -69,8 +69,7 @@ final class OpenLoad {
     private final Map<Machine, Gateway> gateways = new HashMap<>();
     /** The requests by the second of simulated time in which they were sent. */
     private final Map<Long, Tally> seconds = new HashMap<>();
-    private long sent;
-    private long succeeded;
+    private Tally total = Tally.NONE;
     private List<Gateway> ready = List.of();
     private double rate;
     private Popularity popularity = Popularity.UNIFORM;
@@ -86,17 +85,19 @@ final class OpenLoad {
         ZIPFIAN
     }
 
-    /** How many requests were sent, and how many of them have succeeded so far. */
-    record Tally(long sent, long succeeded) {
+    /** How many requests were sent, how many of them have succeeded so far, and the writes among both. */
+    record Tally(long sent, long succeeded, long writesSent, long written) {
 
-        static final Tally NONE = new Tally(0, 0);
+        static final Tally NONE = new Tally(0, 0, 0, 0);
 
         Tally plus(Tally other) {
-            return new Tally(sent + other.sent, succeeded + other.succeeded);
+            return new Tally(sent + other.sent, succeeded + other.succeeded, writesSent + other.writesSent,
+                    written + other.written);
         }
 
         Tally minus(Tally other) {
-            return new Tally(sent - other.sent, succeeded - other.succeeded);
+            return new Tally(sent - other.sent, succeeded - other.succeeded, writesSent - other.writesSent,
+                    written - other.written);
         }
 
         long failed() {
@@ -106,6 +107,12 @@ final class OpenLoad {
         /** Whether 99% of the requests have succeeded. */
         boolean isHealthy() {
             return sent > 0 && failed() * 100 <= sent;
+        }
+
+        /** Whether 99% of the reads and 99% of the writes have succeeded. */
+        boolean isHealthyByKind() {
+            Tally writes = new Tally(writesSent, written, writesSent, written);
+            return writes.isHealthy() && minus(writes).isHealthy();
         }
     }
 
@@ -150,7 +157,17 @@ final class OpenLoad {
 
     /** All requests so far. Those in progress count as failed. */
     Tally total() {
-        return new Tally(sent, succeeded);
+        return total;
+    }
+
+    /** With popular keys, reads and writes count separately, because 1% of all requests can be a key's every write. */
+    boolean isHealthy(Tally requests) {
+        return popularity == Popularity.UNIFORM ? requests.isHealthy() : requests.isHealthyByKind();
+    }
+
+    private void count(long sentAtNanos, Tally change) {
+        total = total.plus(change);
+        seconds.merge(sentAtNanos / SECOND_NANOS, change, Tally::plus);
     }
 
     /** Adds a finding for each key whose history is not linearizable. No request may be in progress. */
@@ -188,8 +205,8 @@ final class OpenLoad {
     }
 
     private void send() {
-        sent++;
-        seconds.merge(world.scheduler().nowNanos() / SECOND_NANOS, new Tally(1, 0), Tally::plus);
+        boolean reads = random.nextInt(10) > 0;
+        count(world.scheduler().nowNanos(), new Tally(1, 0, reads ? 0 : 1, 0));
         Gateway gateway = drawGateway();
         if (gateway == null || gateway.inFlight().size() >= maxInFlight) {
             return;
@@ -198,7 +215,6 @@ final class OpenLoad {
                 ? (int) (Math.pow(2 * keys.size() + 1, random.nextDouble()) - 1) / 2
                 : random.nextInt(keys.size());
         int number = history.nextNumber();
-        boolean reads = random.nextInt(10) > 0;
         Key key = keys.get(popularity == Popularity.ONE_KEY && reads && random.nextInt(4) == 0 ? 0 : index);
         if (reads) {
             await(gateway, history.begin(number, key, new Action.Get()),
@@ -237,8 +253,7 @@ final class OpenLoad {
                 world.bug("attempt " + attempt.number(), thrown);
             } else if (attempt.end(outcome) && isSuccess(outcome)
                     && world.scheduler().nowNanos() - attempt.calledAt() <= DEADLINE_NANOS) {
-                succeeded++;
-                seconds.merge(attempt.calledAt() / SECOND_NANOS, new Tally(0, 1), Tally::plus);
+                count(attempt.calledAt(), new Tally(0, 1, 0, outcome instanceof Outcome.Written ? 1 : 0));
             }
         });
     }

@@ -161,7 +161,7 @@ public final class ReadRun {
 
         void start() {
             fanout.start(quorum, gateway.loop(),
-                    gateway.members().hedgeDelay(members.subList(0, quorum), deadline));
+                    gateway.members().hedgeDelay(members.subList(0, quorum), deadline), gateway.members()::hedgeGrace);
         }
 
         private void overdue() {

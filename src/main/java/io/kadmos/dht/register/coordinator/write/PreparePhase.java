@@ -97,7 +97,7 @@ final class PreparePhase {
 
     private void askFirstWave(int count) {
         isNearOnly = false;
-        fanout.start(count, gateway.loop(), hedgeDelay());
+        fanout.start(count, gateway.loop(), hedgeDelay(), gateway.members()::hedgeGrace);
     }
 
     private Duration hedgeDelay() {
