@@ -49,7 +49,8 @@ record NodeSpace(Json node) {
         long keys = node.object("storage").number("corruptKeys");
         if (keys > 0) {
             warnings.add(node.text("name") + " has " + keys + (keys == 1 ? " corrupt key" : " corrupt keys")
-                    + " that it cannot repair. Start any node that is down. If this warning stays, list the keys with"
+                    + " that it cannot repair. Start any node that is down, and correct the permissions of any file"
+                    + " that the log names. If this warning stays, list the keys with"
                     + " GET /cluster/damaged, and discard their corrupt copies with POST /cluster/damaged.");
         }
         return List.copyOf(warnings);

@@ -121,9 +121,11 @@ final class ValueFiles {
             if (!BodyTable.contains(key) || !(entry instanceof Reading.Found(var value)) || value.length > 0) {
                 return entry;
             }
-            Optional<Reference> reference = reference(key, entries);
-            Reading content = reference.map(this::read)
-                    .orElseGet(() -> new Reading.Unreadable("the reference to a value's file cannot be read"));
+            Reading found = entries.apply(referenceKey(key));
+            Optional<Reference> reference = reference(key, _ -> found);
+            Reading content = reference.map(this::read).orElseGet(() -> found instanceof Reading.Unreadable
+                    ? found
+                    : new Reading.Unreadable("the reference to a value's file is missing"));
             if (content instanceof Reading.Found) {
                 return content;
             }

@@ -2,8 +2,10 @@ package io.kadmos.dht.slot.transfer;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.RowDigest;
+import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.RecordCodec;
@@ -104,11 +107,26 @@ public final class TransferServer {
             Consumer<Response> reply) {
         asSource(transfer, reply, state -> {
             long fingerprint = rows.fingerprint(transfer.slot());
-            rows.list(transfer.slot(), segments, after, limit, found -> reply.accept(found
-                    .<Response>map(listing -> new StateTransferPage(state.isActive(), digests(listing),
-                            listing.corrupt(), listing.more(), closedTimestamps.handOver(), fingerprint))
-                    .orElseGet(Response.Busy::new)));
+            rows.list(transfer.slot(), segments, after, limit, found -> found.ifPresentOrElse(
+                    listing -> unlessIntact(transfer, new StateTransferPage(state.isActive(), digests(listing),
+                            listing.corrupt(), listing.more(), closedTimestamps.handOver(), fingerprint), reply),
+                    () -> reply.accept(new Response.Busy())));
         });
+    }
+
+    /**
+     * A recovery replaces a corrupt row with whatever another survivor holds (protocol.md V4). It must wait instead
+     * for a value that may be intact, because its file could only not be opened.
+     */
+    private void unlessIntact(SlotTransition transfer, StateTransferPage page, Consumer<Response> reply) {
+        Set<Key> mayBeIntact = new HashSet<>();
+        Parallel.forEach(transfer.transition().isOfRecovery() ? page.corrupt() : List.<Key>of(), 1,
+                (key, done) -> rows.load(transfer.slot(), key, row -> {
+                    if (!row.isCorrupt() || row.accessError().isPresent()) {
+                        mayBeIntact.add(key);
+                    }
+                    done.run();
+                }), () -> reply.accept(mayBeIntact.isEmpty() ? page : new Response.Busy()));
     }
 
     private Segments differing(CompareSegments request) {
