@@ -45,6 +45,7 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
+import io.kadmos.dht.storage.WatchedDisk;
 
 /** Wires the parts of a node that read and write keys, serve as a replica, and repair it. Event loop only. */
 final class RegisterParts {
@@ -150,8 +151,9 @@ final class RegisterParts {
     }
 
     /** Registers the handlers of requests about registers. */
-    void register(HandlerRegistry registry) {
-        new ReplicaProof(replica, client, corruptionRepair).register(registry);
+    void register(HandlerRegistry registry, WatchedDisk disk) {
+        new ReplicaProof(replica, client, () -> disk.hasUnreadableRange() || corruptionRepair.hasCorruptRows()
+                || rows.bodies().isAnyCorrupt(_ -> true)).register(registry);
         server.register(registry);
         rangeServer.register(registry);
         changeServer.register(registry);

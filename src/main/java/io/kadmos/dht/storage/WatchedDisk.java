@@ -98,6 +98,11 @@ public final class WatchedDisk implements Disk {
         });
     }
 
+    /** Whether a scan has failed, and has not succeeded since. */
+    public boolean hasUnreadableRange() {
+        return unreadable.hasOneSince(seconds);
+    }
+
     /** The hold on this disk's writes. */
     public WriteHold hold() {
         return hold;

@@ -351,7 +351,7 @@ public final class SimulatedDisk {
             if (name.row().isRecord() && health.failsRead(random) && ledger.mayCorrupt(name.row(), machine)) {
                 reading = new Reading.Unreadable("simulated read error");
             }
-            respondSoon(reading, reply);
+            respondSoon(volume.denies(name) ? new Reading.Unreadable("permission denied", true) : reading, reply);
         }
 
         @Override

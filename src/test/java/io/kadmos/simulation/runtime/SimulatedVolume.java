@@ -15,6 +15,7 @@ public final class SimulatedVolume {
     public static final long RESERVE_BYTES = 32 << 10;
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
 
+    private boolean deniesBodies;
     private long usedBytes;
     private long watermark = UNLIMITED;
     private boolean isAboveWatermark;
@@ -117,5 +118,14 @@ public final class SimulatedVolume {
 
     private static long size(RowName name, byte @Nullable [] value) {
         return value == null ? 0 : name.bytes().length + value.length;
+    }
+
+    /** Sets whether the files of the values that are stored apart from their rows cannot be opened. */
+    public void denyBodies(boolean denies) {
+        deniesBodies = denies;
+    }
+
+    boolean denies(RowName name) {
+        return deniesBodies && name.isBody();
     }
 }

@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.call.Call;
@@ -65,11 +64,6 @@ public final class CorruptionRepair {
     /** Whether corrupt rows are waiting to be repaired. */
     public boolean hasCorruptRows() {
         return !corrupt.isEmpty();
-    }
-
-    /** The slots with a corrupt row that waits to be repaired. Never iterated. */
-    Set<Slot> affectedSlots() {
-        return corrupt.stream().map(replica.table()::slotOf).collect(Collectors.toSet());
     }
 
     /** The number of corrupt rows that this node has tried to repair in vain. */

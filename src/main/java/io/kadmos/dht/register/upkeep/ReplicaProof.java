@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,7 +49,7 @@ public final class ReplicaProof {
 
     private final ReplicaContext replica;
     private final RegisterClient registers;
-    private final CorruptionRepair corruption;
+    private final BooleanSupplier hasUnreadableData;
     private final MissingRows missing;
     /** Checks are numbered in the order of their first requests. */
     private final SequencedMap<Id, Long> checks = new LinkedHashMap<>();
@@ -61,11 +62,11 @@ public final class ReplicaProof {
 
     private record Comparison(SlotEpoch where, Member member) {}
 
-    /** Compares nothing until a request arrives. */
-    public ReplicaProof(ReplicaContext replica, RegisterClient registers, CorruptionRepair corruption) {
+    /** Compares nothing until a request arrives. Unreadable data changes no digest, so it needs its own check. */
+    public ReplicaProof(ReplicaContext replica, RegisterClient registers, BooleanSupplier hasUnreadableData) {
         this.replica = replica;
         this.registers = registers;
-        this.corruption = corruption;
+        this.hasUnreadableData = hasUnreadableData;
         this.missing = new MissingRows(registers.gateway());
     }
 
@@ -82,7 +83,6 @@ public final class ReplicaProof {
             checks.pollFirstEntry();
         }
         proven.keySet().removeIf(each -> !isServed(each.where()));
-        Set<Slot> corrupt = corruption.affectedSlots();
         List<SlotEpoch> confirmed = new ArrayList<>();
         Map<Member, List<SlotEpoch>> open = new LinkedHashMap<>();
         for (Slot slot : replica.table().served()) {
@@ -91,7 +91,7 @@ public final class ReplicaProof {
             List<Member> unproven = configuration.members().stream().filter(member -> !member.equals(replica.self())
                     && proven.getOrDefault(new Comparison(where, member), 0L) < check).toList();
             unproven.forEach(member -> open.computeIfAbsent(member, _ -> new ArrayList<>()).add(where));
-            if (unproven.isEmpty() && isServed(where) && !corrupt.contains(slot)) {
+            if (unproven.isEmpty() && isServed(where)) {
                 confirmed.add(where);
             }
         }
@@ -102,7 +102,7 @@ public final class ReplicaProof {
                 compare(member, slots);
             }
         });
-        return new Response.ReplicasChecked(confirmed);
+        return new Response.ReplicasChecked(hasUnreadableData.getAsBoolean() ? List.of() : confirmed);
     }
 
     /** Compares the digests twice before it pulls, because a write in flight makes a slot differ briefly. */
