@@ -35,10 +35,10 @@ record Diagnosis(ClusterState state) {
         if (withoutQuorum() > 0) {
             problems.add(quorumLoss());
         }
-        foreign().filter(this::displacesMember).map(Diagnosis::foreignAdvice).forEach(problems::add);
+        foreign().filter(this::isProblem).map(Diagnosis::foreignAdvice).forEach(problems::add);
         silent().forEach(name -> problems.add(name + " does not respond. " + startAdvice() + removalAdvice(name)));
-        unlisted().forEach(id -> problems.add("node " + id + " holds slots, but has not responded since "
-                + state.self() + " started. " + startAdvice()));
+        unlisted().forEach(id -> problems.add("node " + id + " holds slots, but does not respond to "
+                + state.self() + ". " + startAdvice()));
         notServing().forEach(name -> problems.add(name + " serves no slot. If it has not just started, read the reason"
                 + " at " + READINESS + "."));
         if (withoutQuorum() == 0 && underReplicated() > 0 && !isSmallButComplete()) {
@@ -66,7 +66,7 @@ record Diagnosis(ClusterState state) {
                     + " nodes so that the cluster survives the loss of one.");
         }
         state.nodes().forEach(node -> warnings.addAll(new NodeSpace(node).warnings()));
-        foreign().filter(node -> !displacesMember(node)).map(Diagnosis::foreignAdvice).forEach(warnings::add);
+        foreign().filter(node -> !isProblem(node)).map(Diagnosis::foreignAdvice).forEach(warnings::add);
         Json placement = state.cluster().object("placement");
         if (placement.has("warning")) {
             warnings.add(placement.text("warning"));
@@ -95,8 +95,10 @@ record Diagnosis(ClusterState state) {
         return state.cluster().list("foreignNodes", Json.class).stream();
     }
 
-    private boolean displacesMember(Json foreign) {
-        return !unlisted().isEmpty() || silent().contains(foreign.text("name"));
+    /** Whether a foreign node may have displaced a member, or this may be the cluster that exists by mistake. */
+    private boolean isProblem(Json foreign) {
+        return !unlisted().isEmpty() || silent().contains(foreign.text("name"))
+                || foreign().count() >= state.nodes().size();
     }
 
     /** Advises emptying no disk, because the node that responded may be the one that is wrong. */
@@ -171,7 +173,7 @@ record Diagnosis(ClusterState state) {
                 .map(node -> node.text("name")).sorted().toList();
     }
 
-    /** The IDs of the nodes that hold slots and have been down since this node started, so it lacks their names. */
+    /** The IDs of the nodes that hold slots but are not in the address book of this node, so it lacks their names. */
     private List<String> unlisted() {
         List<String> listed = state.nodes().stream().map(node -> node.text("id")).toList();
         return state.cluster().object("placement").list("nodes", Json.class).stream().map(node -> node.text("id"))

@@ -59,7 +59,7 @@ final class OwnCluster {
         }
         String explanation = "node " + nodeName + " belongs to another cluster of the same name " + name
                 + ": cluster id " + theirs + ", here " + Objects.toString(id, "none yet") + "; its messages from "
-                + from.endpoint() + " are ignored; each cluster must have its own secret";
+                + from.endpoint() + " are ignored; see docs/troubleshooting.md#a-node-belongs-to-another-cluster";
         conflicts.otherCluster(new ForeignNode(nodeName, from.endpoint(), theirs), explanation).ifPresent(report);
     }
 }

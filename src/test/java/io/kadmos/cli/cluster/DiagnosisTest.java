@@ -15,7 +15,18 @@ final class DiagnosisTest {
     private static final String NO_QUORUM = "\"active\": 8, \"underReplicated\": 8, \"withoutQuorum\": 8";
 
     @Test
-    void namesANodeOfAnotherClusterAsAProblemOnlyIfItDisplacesAMember() {
+    void aSingleNodeThatAnotherClusterKeepsCallingIsNotHealthy() {
+        Json cluster = Json.parse("""
+                {"self": {"name": "c"}, "replicationFactor": 1, "slots": {"total": 8, "active": 8},
+                 "foreignNodes": [{"name": "a", "address": "10.0.0.1:7400"}]}""").orElseThrow();
+        Json self = new Json().put("id", "c").put("name", "c").put("state", "active");
+
+        assertThat(new Diagnosis(new ClusterState(cluster, List.of(self))).problems()).singleElement().asString()
+                .contains("belongs to another cluster");
+    }
+
+    @Test
+    void namesANodeOfAnotherClusterAsAProblemIfItDisplacesAMember() {
         Diagnosis displaced = of(TOO_FEW, "a active", "b active", "c suspect");
         Diagnosis complete = of("\"active\": 8", "a active", "b active", "c active");
         Stream.of(displaced, complete).forEach(each -> each.state().cluster().put("foreignNodes",

@@ -122,7 +122,7 @@ final class OutageIT {
         restart("b");
         cluster.node("a").awaitReady();
         assertThat(cluster.node("a").get("color").body()).isEqualTo("red");
-        assertThat(unhealthy()).contains("has not responded since a started", "with an empty data directory")
+        assertThat(unhealthy()).contains("but does not respond to a", "with an empty data directory")
                 .doesNotContain("unavailable", "remove-node");
         restart("c");
         awaitHealthy();
