@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 import io.kadmos.http.RunningGateway;
+import io.kadmos.testing.ManualStep;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ReleasedFiles;
 import io.kadmos.testing.Tool;
@@ -43,7 +46,6 @@ final class ControlPlaneIT {
     private static final String WEB_HASH = "ab".repeat(32);
     private static final String WEB_TOKEN = "--set-json=auth.tokens=[{\"name\":\"web\",\"sha256\":\"" + WEB_HASH
             + "\",\"rules\":[{\"prefix\":\"web/\",\"allow\":[\"read\"]}]}]";
-    private static final Map<String, String> ROTATED = Map.of("next.key", "n".repeat(32), "primary", "next");
 
     private static final List<AutoCloseable> STARTED = new ArrayList<>();
     private static ControlPlane plane;
@@ -77,18 +79,18 @@ final class ControlPlaneIT {
         assertThat(release.kubectl("get", "pods", "--as=system:serviceaccount:" + release.namespace() + ":kadmos"))
                 .as("nodes may list their pods").contains("kadmos-2");
 
-        rotate(release);
+        Map<String, String> rotated = rotate(release);
         release.helm("upgrade", CHART + " --reuse-values " + WEB_TOKEN);
         assertThat(tokensFile(release)).contains(WEB_HASH);
         release.helm("rollback", "1");
         assertThat(tokensFile(release)).doesNotContain(WEB_HASH);
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
 
         List<String> claims = release.uids("persistentvolumeclaims");
         release.helm("uninstall", "");
         release.until("no pods", () -> release.uids("pods").isEmpty());
         release.helm("install", UNCHECKED + " --set=backup.enabled=true");
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
         assertThat(release.uids("persistentvolumeclaims")).hasSize(4).isEqualTo(claims);
     }
 
@@ -167,11 +169,11 @@ final class ControlPlaneIT {
         expectSecrets(release, keyring, token);
 
         release.helm("upgrade", UNCHECKED);
-        rotate(release);
+        Map<String, String> rotated = rotate(release);
         release.helm("rollback", "2");
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
         release.helm("upgrade", old);
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
     }
 
     @Test
@@ -216,16 +218,16 @@ final class ControlPlaneIT {
     void secretsMoveBetweenTheJobAndTheManifest() throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, "helm4");
         release.helm("install", CHART);
-        rotate(release);
+        Map<String, String> rotated = rotate(release);
         release.kubectl("delete", "secret", "kadmos-admin-token");
         release.helm("upgrade", CHART);
         Map<String, String> token = release.secret("kadmos-admin-token");
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
 
         release.helm("upgrade", UNCHECKED + " --set=rbac.create=false");
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
         release.helm("upgrade", UNCHECKED);
-        expectSecrets(release, ROTATED, token);
+        expectSecrets(release, rotated, token);
     }
 
     @Test
@@ -371,11 +373,24 @@ final class ControlPlaneIT {
         }
     }
 
-    private static void rotate(HelmRelease release) throws Exception {
-        for (String step : List.of("{\"stringData\":{\"next.key\":\"" + ROTATED.get("next.key") + "\"}}",
-                "{\"stringData\":{\"primary\":\"next\"}}", "{\"data\":{\"main.key\":null}}")) {
-            release.kubectl("patch", "secret", "kadmos-peer", "-p", step);
+    /** Rotates the secret twice with the commands of the README, and returns the keyring. */
+    private static Map<String, String> rotate(HelmRelease release) throws Exception {
+        String page = Files.readString(Path.of("charts/kadmos/README.md"));
+        String section = page.substring(page.indexOf("### Rotating the cluster secret")).split("\n## ", 2)[0];
+        String commands = ManualStep.in(section).stream()
+                .map(step -> step.commands() + "kubectl get secret kadmos-peer -o jsonpath='{.data}'; echo\n")
+                .collect(Collectors.joining());
+        for (int rotation = 0; rotation < 2; rotation++) {
+            Map<String, String> before = release.secret("kadmos-peer");
+            String old = Base64.getEncoder().encodeToString(
+                    before.getOrDefault(before.get("primary") + ".key", "").getBytes(StandardCharsets.UTF_8));
+            assertThat(plane.runScript(release.program(), release.namespace(), commands).succeeded().lines()
+                    .filter(line -> line.startsWith("{")).map(keyring -> keyring.contains(old)))
+                    .as("whether the old key exists after each step").containsExactly(true, true, false);
         }
+        Map<String, String> keyring = release.secret("kadmos-peer");
+        assertThat(keyring).containsOnlyKeys("primary", keyring.get("primary") + ".key");
+        return keyring;
     }
 
     private static void expectSecrets(HelmRelease release, Map<String, String> keyring, Map<String, String> token)
