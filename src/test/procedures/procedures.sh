@@ -5,7 +5,7 @@ set -Eeuo pipefail
 . "$SCRIPTS/machines.sh"
 # shellcheck source=src/test/procedures/steps.sh
 . "$SCRIPTS/steps.sh"
-mkdir own && cp "${JAR%.jar}.tar.gz" own && cd own
+mkdir -p kadmos/target && cp "${JAR%.jar}.tar.gz" kadmos/target && cd kadmos # where the build leaves the reader
 tokens=/etc/kadmos/tokens.yaml
 
 # Only host-0 trains, which is slow. The other machines get its caches.
