@@ -3,6 +3,7 @@ package io.kadmos.http.common;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,15 +55,32 @@ public record Query(@Nullable String raw) {
         return Optional.ofNullable(found);
     }
 
-    /** Whether a parameter stands alone or is {@code true}. @throws Problem if it is not that, or {@code false} */
+    /**
+     * Whether a parameter stands alone or is {@code true}, in any letter case.
+     *
+     * @throws Problem if it has a value other than {@code true} and {@code false}
+     */
     public boolean flag(Parameter parameter) {
         String name = parameter.text();
-        return switch (once(name).orElse("false")) {
+        return switch (once(name).orElse("false").toLowerCase(Locale.ROOT)) {
             case "", "true" -> true;
             case "false" -> false;
             default -> throw Problem.invalid(Kind.BAD_REQUEST, name, once(name).orElseThrow(), "true, false or have"
                     + " no value");
         };
+    }
+
+    /**
+     * Like {@link #flag}, for a parameter whose presence selects the operation.
+     *
+     * @throws Problem if it has a value other than {@code true}
+     */
+    public boolean selects(Parameter parameter) {
+        Optional<String> value = once(parameter);
+        if (value.filter(text -> !text.isEmpty() && !text.equalsIgnoreCase("true")).isPresent()) {
+            throw Problem.invalid(Kind.BAD_REQUEST, parameter.text(), value.get(), "true or have no value");
+        }
+        return value.isPresent();
     }
 
     /** The consistency that a read asks for. @throws Problem if it is unknown */

@@ -84,18 +84,17 @@ record KeyWrites(KeyValueService service, LockService locks, HolderGuard guard, 
         HttpServletRequest request = exchange.request();
         Query query = new Query(request.getQueryString());
         Optional<String> add = query.once(Parameter.ADD);
-        Optional<String> append = query.once(Parameter.APPEND);
-        Optional<String> touch = query.once(Parameter.TOUCH);
-        if (Stream.of(add, append, touch).flatMap(Optional::stream).count() != 1
-                || append.or(() -> touch).filter(text -> !text.isEmpty()).isPresent()
-                || (touch.isPresent() && query.once(Parameter.TTL).isEmpty())) {
+        boolean appends = query.selects(Parameter.APPEND);
+        boolean touches = query.selects(Parameter.TOUCH);
+        if (Stream.of(add.isPresent(), appends, touches).filter(Boolean::booleanValue).count() != 1
+                || (touches && query.once(Parameter.TTL).isEmpty())) {
             throw new Problem(Kind.BAD_REQUEST, "an update must have exactly one of ?add=5, ?append and"
                     + " ?touch&ttl=30s");
         }
         if (query.once(Parameter.INITIAL_TTL).isPresent() && query.once(Parameter.TTL).isPresent()) {
             throw new Problem(Kind.BAD_REQUEST, "\"initialTtl\" cannot be combined with \"ttl\" or \"touch\"");
         }
-        if (append.isEmpty()) {
+        if (!appends) {
             BodyRules.refuseBody(request);
             change(exchange, key, add.<Update>map(Update.Add::parse).orElseGet(Update.Touch::new));
             return;

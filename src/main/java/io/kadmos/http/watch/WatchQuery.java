@@ -16,7 +16,6 @@ import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.problem.Problem;
-import io.kadmos.problem.Problem.Kind;
 
 /**
  * The parameters of a change stream.
@@ -35,13 +34,13 @@ record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean w
         boolean isOfMany = request.getRequestURI().equals(KeyPath.PREFIX);
         Query query = new Query(request.getQueryString());
         EntityTags.refuseConditions(request);
-        flag(query, Parameter.FOLLOW);
+        query.selects(Parameter.FOLLOW);
         // A client that reconnects keeps the original "since" and adds a newer ID.
         Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")).filter(id -> !id.isEmpty())
                 .or(() -> query.once(Parameter.LAST_EVENT_ID).filter(id -> !id.isEmpty()))
                 .or(() -> query.once(Parameter.SINCE));
         return new WatchQuery(isOfMany ? null : keys.parse(request.getRequestURI()), query.partOfKey(Parameter.PREFIX),
-                flag(query, Parameter.VALUES), flag(query, Parameter.RESET), query.flag(Parameter.INITIAL), since);
+                query.flag(Parameter.VALUES), query.flag(Parameter.RESET), query.flag(Parameter.INITIAL), since);
     }
 
     /** The keys of a client that may read those with these prefixes. @throws Problem if it may read none */
@@ -55,13 +54,5 @@ record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean w
             throw Principal.forbidden("the token does not allow reading any of these keys");
         }
         return new WatchedKeys.Many(ranges);
-    }
-
-    private static boolean flag(Query query, Parameter parameter) {
-        Optional<String> value = query.once(parameter);
-        if (value.filter(text -> !text.isEmpty() && !text.equals("true")).isPresent()) {
-            throw Problem.invalid(Kind.BAD_REQUEST, parameter.text(), value.get(), "true or have no value");
-        }
-        return value.isPresent();
     }
 }

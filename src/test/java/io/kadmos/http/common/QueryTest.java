@@ -58,4 +58,10 @@ final class QueryTest {
         request.setQueryString(query);
         Endpoint.READ.check(request);
     }
+
+    @ParameterizedTest
+    @CsvSource({"values,true", "values=True,true", "values=TRUE,true", "values=False,false", "other,false"})
+    void acceptsABooleanInAnyLetterCase(String query, boolean expected) {
+        assertThat(new Query(query).flag(Parameter.VALUES)).isEqualTo(expected);
+    }
 }

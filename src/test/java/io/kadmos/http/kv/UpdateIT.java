@@ -34,6 +34,12 @@ final class UpdateIT {
     }
 
     @Test
+    void acceptsTrueAsTheValueOfAFlag() {
+        assertThat(post("/kv/flagged?append=true").statusCode()).isEqualTo(201);
+        assertThat(post("/kv/flagged?touch=True&ttl=1h").statusCode()).isEqualTo(204);
+    }
+
+    @Test
     void incrementsAnAbsentKeyAndReturnsTheSum() {
         HttpResponse<String> first = post("/kv/visits?add=5");
         assertThat(first.statusCode()).isEqualTo(200);
@@ -85,7 +91,7 @@ final class UpdateIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"''", "add=", "add=x", "add=1&append", "append=x", "touch", "touch=1&ttl=1s", "sub=1",
+    @CsvSource({"''", "add=", "add=x", "add=1&append", "append=x", "touch", "touch=1&ttl=1s", "sub=1", "append=false",
             "add=9223372036854775808", "add=1&add=1", "touch&ttl=0"})
     void rejectsAnInvalidChange(String query) {
         assertThat(post("/kv/none?" + query).statusCode()).isEqualTo(400);
