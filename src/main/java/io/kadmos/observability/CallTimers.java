@@ -36,6 +36,6 @@ final class CallTimers {
     private MeterTable<CallEnd, Timer> register(String type) {
         return new MeterTable<>(CallEnd.class, end -> Timer.builder("kadmos.rpc.client")
                 .description("Time until a request to another node succeeded or failed")
-                .tags("type", type, "outcome", Words.of(end)).register(registry));
+                .tags("type", type, "outcome", LabelValues.of(end)).register(registry));
     }
 }

@@ -47,7 +47,7 @@ final class NodeGauges implements MeterBinder {
     private void bindNodes(MeterRegistry registry) {
         for (NodeState state : NodeState.values()) {
             gauge("kadmos.nodes", "Nodes known to this one, itself included, by state",
-                    now -> now.nodes().getOrDefault(state, 0)).tag("state", Words.of(state)).register(registry);
+                    now -> now.nodes().getOrDefault(state, 0)).tag("state", LabelValues.of(state)).register(registry);
         }
         for (Readiness.Reason reason : Readiness.Reason.values()) {
             gauge("kadmos.readiness", "1 for the current readiness reason, 0 for all others",

@@ -75,27 +75,27 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     NodeMeters(MeterRegistry registry) {
         this.registry = registry;
         datagrams = new MeterTable<>(Direction.class, direction -> counter("kadmos.datagrams",
-                "Authenticated datagrams sent to and received from other nodes", "direction", Words.of(direction)));
+                "Authenticated datagrams sent to and received from other nodes", "direction", LabelValues.of(direction)));
         dropped = new MeterTable<>(DropReason.class, reason -> counter("kadmos.datagrams.dropped",
-                "Dropped datagrams", "reason", Words.of(reason)));
+                "Dropped datagrams", "reason", LabelValues.of(reason)));
         rounds = new MeterGrid<>(Phase.class, RoundEnd.class, (phase, end) -> counter("kadmos.paxos.rounds",
-                "Paxos rounds of key operations", "phase", Words.of(phase), "outcome", Words.of(end)));
+                "Paxos rounds of key operations", "phase", LabelValues.of(phase), "outcome", LabelValues.of(end)));
         earlyAccepts = new MeterTable<>(EarlyEnd.class, end -> counter("kadmos.early.writes",
-                "Writes that tried to finish in one round trip", "outcome", Words.of(end)));
+                "Writes that tried to finish in one round trip", "outcome", LabelValues.of(end)));
         aborts = new MeterTable<>(AbortCause.class, cause -> counter("kadmos.transaction.aborts",
-                "Attempts of transactions that this node aborted because they held a lock", "cause", Words.of(cause)));
+                "Attempts of transactions that this node aborted because they held a lock", "cause", LabelValues.of(cause)));
         changed = new MeterGrid<>(ReconfigurationReason.class, ChangeEnd.class, (reason, end) -> counter(
-                "kadmos.reconfigurations", "Attempted reconfigurations of slots", "reason", Words.of(reason),
-                "outcome", Words.of(end)));
+                "kadmos.reconfigurations", "Attempted reconfigurations of slots", "reason", LabelValues.of(reason),
+                "outcome", LabelValues.of(end)));
         transferredBytes = new MeterTable<>(Direction.class, direction -> Counter.builder("kadmos.transfer")
                 .description("Bytes of rows transferred for reconfigurations").baseUnit("bytes")
-                .tag("direction", Words.of(direction)).register(registry));
+                .tag("direction", LabelValues.of(direction)).register(registry));
         calls = new CallTimers(registry);
         operations = new OperationTimers(registry);
         batches = new MeterTable<>(BatchEnd.class, end -> DistributionSummary.builder("kadmos.kv.batch.operations")
-                .description("Operations per batch request").tag("outcome", Words.of(end)).register(registry));
+                .description("Operations per batch request").tag("outcome", LabelValues.of(end)).register(registry));
         changesReported = new MeterTable<>(KeyChange.Kind.class, kind -> counter("kadmos.follower.events",
-                "Change events sent to subscribers", "kind", Words.of(kind)));
+                "Change events sent to subscribers", "kind", LabelValues.of(kind)));
         changesFolded = counter("kadmos.follower.events.folded",
                 "Change events that slow subscribers skipped because the key changed again");
         retransmissions = counter("kadmos.rpc.retransmissions", "Requests retransmitted because no response arrived");
@@ -107,7 +107,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         corruptRecords = counter("kadmos.storage.damaged.records", "Records that failed their checksum");
         discardedValues = new MeterTable<>(Discard.class, by -> counter("kadmos.discarded.values",
                 "Values of an older epoch that were discarded because a replica had no row for the key", "by",
-                Words.of(by)));
+                LabelValues.of(by)));
         missingRows = counter("kadmos.repair.missing.rows",
                 "Times that repair found a value on all other replicas and not on this node");
         rollbacks = counter("kadmos.storage.rollbacks", "Times that the disk was found rolled back to an earlier"

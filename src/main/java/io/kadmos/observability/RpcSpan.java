@@ -17,7 +17,7 @@ record RpcSpan(Span span) implements RequestTrace.TracedRpc {
 
     @Override
     public void ended(CallEnd end) {
-        String word = Words.of(end);
+        String word = LabelValues.of(end);
         span.setAttribute(SpanAttributes.OUTCOME, word);
         if (end != CallEnd.ANSWERED) {
             span.setStatus(StatusCode.ERROR).setAttribute(SpanAttributes.ERROR, word);
