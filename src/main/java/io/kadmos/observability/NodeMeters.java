@@ -116,9 +116,9 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 .description("Duration of the reconfiguration of a batch of slots").register(registry);
         pauses = Timer.builder("kadmos.slot.pause")
                 .description("Time for which this node paused a slot during its reconfiguration")
-                .serviceLevelObjectives(Buckets.DISK).register(registry);
+                .serviceLevelObjectives(HistogramBounds.DISK).register(registry);
         diskWrites = Timer.builder("kadmos.storage.sync").description("Time until a disk write is durable")
-                .serviceLevelObjectives(Buckets.DISK).register(registry);
+                .serviceLevelObjectives(HistogramBounds.DISK).register(registry);
         bugs = counter("kadmos.bugs", "Unexpected exceptions: each is in the log");
     }
 

@@ -35,6 +35,6 @@ final class OperationTimers {
     private static Timer register(MeterRegistry registry, String operation, String outcome) {
         return Timer.builder("kadmos.kv.operations").description("Duration of client operations on keys")
                 .tags("operation", operation, "outcome", outcome)
-                .serviceLevelObjectives(Buckets.OPERATIONS).register(registry);
+                .serviceLevelObjectives(HistogramBounds.OPERATIONS).register(registry);
     }
 }
