@@ -22,7 +22,7 @@ import io.kadmos.dht.record.NodeState;
 @Component
 final class NodeGauges implements MeterBinder {
 
-    private final Snapshot<Measurements> snapshot;
+    private final CachedReading<Measurements> snapshot;
 
     @Autowired
     NodeGauges(Node node) {
@@ -30,7 +30,7 @@ final class NodeGauges implements MeterBinder {
     }
 
     NodeGauges(Supplier<CompletableFuture<Measurements>> source) {
-        this.snapshot = new Snapshot<>(source, System::nanoTime);
+        this.snapshot = new CachedReading<>(source, System::nanoTime);
     }
 
     @Override
@@ -129,7 +129,7 @@ final class NodeGauges implements MeterBinder {
         }
     }
 
-    private Gauge.Builder<Snapshot<Measurements>> gauge(String name, String description,
+    private Gauge.Builder<CachedReading<Measurements>> gauge(String name, String description,
             ToDoubleFunction<Measurements> value) {
         return Gauge.builder(name, snapshot, each -> each.latest().map(value::applyAsDouble).orElse(Double.NaN))
                 .description(description).strongReference(true);

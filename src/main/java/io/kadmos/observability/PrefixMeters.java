@@ -25,13 +25,13 @@ import io.kadmos.service.policy.PolicyEnforcer;
 public final class PrefixMeters {
 
     private final MeterRegistry registry;
-    private final Snapshot<ClusterUsage> usage;
+    private final CachedReading<ClusterUsage> usage;
     private final List<Meter> meters = new ArrayList<>();
 
     public PrefixMeters(MeterRegistry registry, Supplier<CompletableFuture<ClusterUsage>> source,
             BooleanSupplier isFileInvalid) {
         this.registry = registry;
-        this.usage = new Snapshot<>(source, System::nanoTime);
+        this.usage = new CachedReading<>(source, System::nanoTime);
         Gauge.builder("kadmos.policies.file.invalid", () -> isFileInvalid.getAsBoolean() ? 1 : 0)
                 .description("1 while the policies file is invalid and an earlier version is in force")
                 .register(registry);

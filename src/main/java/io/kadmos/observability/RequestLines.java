@@ -38,7 +38,7 @@ public final class RequestLines implements AutoCloseable {
 
     private final Settings settings;
     private final Function<String, Optional<Key>> keyOfPath;
-    private final Snapshot<NodeStatus> status;
+    private final CachedReading<NodeStatus> status;
     private final LineLimit failedLines = new LineLimit(System::nanoTime);
     private final LineLimit slowLines = new LineLimit(System::nanoTime);
     private final ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor();
@@ -50,7 +50,7 @@ public final class RequestLines implements AutoCloseable {
             Supplier<CompletableFuture<NodeStatus>> status) {
         this.settings = settings;
         this.keyOfPath = keyOfPath;
-        this.status = new Snapshot<>(status, System::nanoTime);
+        this.status = new CachedReading<>(status, System::nanoTime);
     }
 
     /** Logs a request if it needs a line. A client that was not authenticated cannot cause one. */

@@ -17,7 +17,7 @@ import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.StorageReport;
 
-final class SnapshotTest {
+final class CachedReadingTest {
 
     private static final Measurements NUMBERS = new Measurements(Readiness.Reason.READY, Map.of(),
             new Measurements.Contacts(1, 0, 0), new NodeStatus.Slots(4096, 4096, 0, 0, 0), 7, 0,
@@ -28,7 +28,7 @@ final class SnapshotTest {
     void asksTheNodeOnceForManyGaugesAndAgainASecondLater() {
         AtomicInteger asked = new AtomicInteger();
         AtomicLong nanos = new AtomicLong();
-        Snapshot<Measurements> snapshot = new Snapshot<>(() -> {
+        CachedReading<Measurements> snapshot = new CachedReading<>(() -> {
             asked.incrementAndGet();
             return CompletableFuture.completedFuture(NUMBERS);
         }, nanos::get);
@@ -45,7 +45,7 @@ final class SnapshotTest {
 
     @Test
     void isEmptyWhenTheNodeIsStopped() {
-        Snapshot<Measurements> snapshot = new Snapshot<>(
+        CachedReading<Measurements> snapshot = new CachedReading<>(
                 () -> CompletableFuture.failedFuture(new IllegalStateException("stopped")),
                 () -> 0);
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Caches the node's measurements for callers that read them one after another. Queries the event loop at most once a
  * second, however many callers there are. Thread-safe; blocks for at most one second.
  */
-public final class Snapshot<T> {
+public final class CachedReading<T> {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
     /** How long a scrape waits for a busy loop before it reports no values. */
@@ -26,7 +26,7 @@ public final class Snapshot<T> {
     private long takenNanos;
 
     /** Creates a cache that measures its age with a clock such as {@link System#nanoTime}. */
-    public Snapshot(Supplier<CompletableFuture<T>> source, LongSupplier nanoTime) {
+    public CachedReading(Supplier<CompletableFuture<T>> source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
         this.takenNanos = nanoTime.getAsLong() - MAX_AGE.toNanos();
