@@ -56,9 +56,9 @@ public enum Endpoint {
 
     /** A change stream of a prefix. */
     WATCH_PREFIX("GET", "/kv/", reads().when(FOLLOW).honours(FOLLOW, PREFIX, VALUES, RESET, SINCE, LAST_EVENT_ID)
-            .gained(INITIAL).refuses(CONSISTENCY)),
+            .honoursExactly(INITIAL).refuses(CONSISTENCY)),
     /** A listing. */
-    LIST("GET", "/kv/", reads().honours(PREFIX, AFTER, DELIMITER, LIMIT, FOLLOW).gained(VALUES, BEFORE)
+    LIST("GET", "/kv/", reads().honours(PREFIX, AFTER, DELIMITER, LIMIT, FOLLOW).honoursExactly(VALUES, BEFORE)
             .refuses(CONSISTENCY)),
     /** Any batch, before its lines have been read. */
     BATCH("POST", "/kv/", reads().refuses(CONSISTENCY, LEASE)),
@@ -66,14 +66,14 @@ public enum Endpoint {
     BATCH_WRITE("POST", "/kv/", writes().refuses(CONSISTENCY)),
     /** A change stream of one key. */
     WATCH_KEY("GET", "/kv/{key}", reads().when(FOLLOW).honours(FOLLOW, VALUES, RESET, SINCE, LAST_EVENT_ID)
-            .gained(INITIAL).refuses(CONSISTENCY)),
+            .honoursExactly(INITIAL).refuses(CONSISTENCY)),
     /** A read or a long poll. It ignores "ttl", so that one URL serves to write a key and to read it. */
-    READ("GET", "/kv/{key}", reads().honours(CONSISTENCY, WAIT, FOLLOW).gained(KEEP_ENCODED).ignores(TTL)),
+    READ("GET", "/kv/{key}", reads().honours(CONSISTENCY, WAIT, FOLLOW).honoursExactly(KEEP_ENCODED).ignores(TTL)),
     /** A write of a value. */
-    PUT("PUT", "/kv/{key}", writes().honours(TTL).gained(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    PUT("PUT", "/kv/{key}", writes().honours(TTL).honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** A POST with a function. */
     UPDATE("POST", "/kv/{key}", writes().when(ADD, APPEND, TOUCH).honours(ADD, APPEND, TOUCH, TTL, INITIAL_TTL)
-            .gained(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+            .honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** The renewal of a lease. */
     RENEW_LEASE("POST", "/kv/{key}", writes().when(RENEW).honours(RENEW, UNLOCK, TTL).ignores(CONSISTENCY)),
     /** The release of a lease. */
@@ -81,15 +81,15 @@ public enum Endpoint {
     /** The acquisition of a lock by a client that cannot send LOCK. */
     ACQUIRE_BY_POST("POST", "/kv/{key}", writes().when(LOCK).honours(LOCK, LEASE, WAIT, TTL).ignores(CONSISTENCY)),
     /** A POST without a function. It refuses all other names, so that {@code ?apend} overwrites nothing. */
-    PLAIN_POST("POST", "/kv/{key}", writes().honours(TTL).gained(LOCK_KEY, HOLDER_ID)),
+    PLAIN_POST("POST", "/kv/{key}", writes().honours(TTL).honoursExactly(LOCK_KEY, HOLDER_ID)),
     /** A JSON merge patch. */
-    PATCH("PATCH", "/kv/{key}", writes().honours(TTL).gained(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    PATCH("PATCH", "/kv/{key}", writes().honours(TTL).honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** The deletion of one key. */
-    DELETE("DELETE", "/kv/{key}", writes().gained(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    DELETE("DELETE", "/kv/{key}", writes().honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** A copy or move of one key. */
     TRANSFER("COPY MOVE", "/kv/{key}", writes().honours(TTL).ignores(CONSISTENCY)),
     /** The acquisition of a lock. */
-    ACQUIRE_LOCK("LOCK", "/kv/{key}", writes().honours(TTL).gained(LEASE, WAIT).ignores(CONSISTENCY)),
+    ACQUIRE_LOCK("LOCK", "/kv/{key}", writes().honours(TTL).honoursExactly(LEASE, WAIT).ignores(CONSISTENCY)),
     /** The release of a lock. It ignores "ttl", so that one URL serves LOCK and UNLOCK. */
     RELEASE_LOCK("UNLOCK", "/kv/{key}", writes().ignores(TTL, CONSISTENCY)),
     /** The properties of a key or a folder. */
@@ -119,7 +119,7 @@ public enum Endpoint {
     /** The list of corrupt values. */
     DAMAGED("GET", "/cluster/damaged", reads().honours(FROM)),
     /** A backup. */
-    EXPORT("GET", "/cluster/export", reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES).gained(REPORT_CONSISTENCY)),
+    EXPORT("GET", "/cluster/export", reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES).honoursExactly(REPORT_CONSISTENCY)),
     /** A restore. */
     IMPORT("POST", "/cluster/import", writes().honours(EXISTING)),
     /** The removal of this node. */

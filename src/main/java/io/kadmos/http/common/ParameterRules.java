@@ -35,7 +35,7 @@ record ParameterRules(boolean isWrite, boolean isUnchecked, List<Parameter> sele
     }
 
     /** Honours parameters whose near misses a released version ignored, so that a program may already send one. */
-    ParameterRules gained(Parameter... parameters) {
+    ParameterRules honoursExactly(Parameter... parameters) {
         return with(Treatment.HONOURED, parameters);
     }
 
