@@ -63,7 +63,9 @@ public final class PolicyEnforcer {
     private final Map<String, LongAdder> rejections = new ConcurrentHashMap<>();
     private volatile Policies policies = Policies.NONE;
     private volatile Supplier<Optional<String>> fileError = Optional::empty;
-    private volatile Runnable refresh = () -> {};
+    private volatile Runnable refresh = () -> {
+        throw new IllegalStateException("refreshWith must be called before the first write");
+    };
 
     /** The reads of one cache through this node since it started. */
     public record CacheReads(LongAdder hits, LongAdder misses) {}
