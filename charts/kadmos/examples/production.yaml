@@ -47,8 +47,9 @@ config:
   logging.structured.format.console: ecs
 
 metrics:
-  podMonitor: { enabled: true }
-  prometheusRule: { enabled: true }
+  # The label must have the name of the Helm release of your kube-prometheus-stack.
+  podMonitor: { enabled: true, labels: { release: kube-prometheus-stack } }
+  prometheusRule: { enabled: true, labels: { release: kube-prometheus-stack } }
   dashboards: { enabled: true }
 
 backup:
