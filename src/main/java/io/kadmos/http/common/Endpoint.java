@@ -119,7 +119,8 @@ public enum Endpoint {
     /** The list of corrupt values. */
     DAMAGED("GET", "/cluster/damaged", reads().honours(FROM)),
     /** A backup. */
-    EXPORT("GET", "/cluster/export", reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES).honoursExactly(REPORT_CONSISTENCY)),
+    EXPORT("GET", "/cluster/export",
+            reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES).honoursExactly(REPORT_CONSISTENCY)),
     /** A restore. */
     IMPORT("POST", "/cluster/import", writes().honours(EXISTING)),
     /** The removal of this node. */

@@ -9,7 +9,7 @@ import io.kadmos.access.ClientQuota;
 import io.kadmos.dht.event.NodeEvent;
 
 /**
- * Distributes this node's infrequent events to at most {@value #MAX_FOLLOWERS} subscribers. It never blocks the event
+ * Distributes this node's infrequent events to at most {@value #MAX_SUBSCRIBERS} subscribers. It never blocks the event
  * loop: a slow subscriber's buffer is closed instead. Thread-safe.
  */
 public final class EventFeed implements Consumer<NodeEvent> {

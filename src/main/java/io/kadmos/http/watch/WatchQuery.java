@@ -29,7 +29,11 @@ import io.kadmos.problem.Problem;
 record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, boolean wantsInitial,
         Optional<String> since) {
 
-    /** Reads a request. @throws Problem if something is not valid */
+    /**
+     * Reads a request.
+     *
+     * @throws Problem if something is not valid
+     */
     static WatchQuery parse(HttpServletRequest request, KeyPath keys) {
         boolean isOfMany = request.getRequestURI().equals(KeyPath.PREFIX);
         Query query = new Query(request.getQueryString());
