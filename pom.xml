@@ -104,6 +104,7 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <!-- Spring Boot 4's name for spring-boot-starter-web. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-webmvc</artifactId>

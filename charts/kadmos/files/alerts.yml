@@ -290,7 +290,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} is dropping datagrams: {{ $labels.reason }}.'
-          description: The reason overload means that the node or its peers cannot keep up. Any other reason means that another program sends datagrams that are not valid in this cluster.
+          description: The reason overload means that the node or its peers cannot keep up. The reason replayed also counts duplicated datagrams, and unproven counts peers whose address is not validated yet. Any other reason means that another program sends datagrams that are not valid in this cluster.
           runbook_url: docs/troubleshooting.md#kadmosdatagramsdropped
 
   - name: kadmos-clients
