@@ -74,18 +74,17 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     /** Registers the meters. */
     NodeMeters(MeterRegistry registry) {
         this.registry = registry;
-        datagrams = new MeterTable<>(Direction.class, direction -> counter("kadmos.datagrams",
-                "Authenticated datagrams sent to and received from other nodes", "direction",
-                LabelValues.of(direction)));
+        datagrams = new MeterTable<>(Direction.class, way -> counter("kadmos.datagrams",
+                "Authenticated datagrams sent to and received from other nodes", "direction", LabelValues.of(way)));
         dropped = new MeterTable<>(DropReason.class, reason -> counter("kadmos.datagrams.dropped",
                 "Dropped datagrams", "reason", LabelValues.of(reason)));
         rounds = new MeterGrid<>(Phase.class, RoundEnd.class, (phase, end) -> counter("kadmos.paxos.rounds",
                 "Paxos rounds of key operations", "phase", LabelValues.of(phase), "outcome", LabelValues.of(end)));
         earlyAccepts = new MeterTable<>(EarlyEnd.class, end -> counter("kadmos.early.writes",
                 "Writes that tried to finish in one round trip", "outcome", LabelValues.of(end)));
-        aborts = new MeterTable<>(AbortCause.class, why -> counter("kadmos.transaction.aborts",
+        aborts = new MeterTable<>(AbortCause.class, cause -> counter("kadmos.transaction.aborts",
                 "Attempts of transactions that this node aborted because they held a lock", "cause",
-                LabelValues.of(why)));
+                LabelValues.of(cause)));
         changed = new MeterGrid<>(ReconfigurationReason.class, ChangeEnd.class, (reason, end) -> counter(
                 "kadmos.reconfigurations", "Attempted reconfigurations of slots", "reason", LabelValues.of(reason),
                 "outcome", LabelValues.of(end)));
