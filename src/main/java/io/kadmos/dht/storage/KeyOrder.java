@@ -39,9 +39,12 @@ public final class KeyOrder {
     /** Whether an edit takes an entry of the index out of listings. Callable from any thread. */
     public static boolean hidesOrRemovesAnEntry(Disk.Edit edit) {
         byte[] value = edit.value();
-        return Layout.isIndexed(edit.key()) && (value == null
-                || (TombstoneEntry.of(new Disk.Entry(edit.key(), value)) instanceof TombstoneEntry entry
-                        && entry.isHidden()));
+        return Layout.isIndexed(edit.key()) && (value == null || isHidden(new Disk.Entry(edit.key(), value)));
+    }
+
+    private static boolean isHidden(Disk.Entry entry) {
+        TombstoneEntry tombstone = TombstoneEntry.of(entry);
+        return tombstone != null && tombstone.isHidden();
     }
 
     /** The first disk key after the index. */
