@@ -66,9 +66,9 @@ final class EndpointsIT {
                     after.equals(before) ? "" : after.replaceAll("\"(etag|expiresAt)\":\"[^\"]*\"|lease=\\w+", "$1"));
         }
 
-        /** A lookup takes "ID" for a misspelled "id". */
+        /** A lookup and a replication check take "ID" for a misspelled "id". */
         String holder() {
-            return endpoint == Endpoint.LOOKUP ? "" : "ID=alice";
+            return endpoint == Endpoint.LOOKUP || endpoint == Endpoint.REPLICATION ? "" : "ID=alice";
         }
 
         String guard() {
