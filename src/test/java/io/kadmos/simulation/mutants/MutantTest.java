@@ -36,7 +36,6 @@ class MutantTest {
             case CHOSEN_BY_ONE, FUNCTION_APPLIED_ONCE -> 3;
             case MEMBER_COUNTED_TWICE -> 3;
             case RECORD_READ_LOCALLY, PRESENT_FORGOTTEN -> 4;
-            case CHUNKS_DELETED_ON_ERROR -> 14;
             case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED, LEAVES_UNRELEASED -> 11;
             case COMPARED_KEY_UNLOCKED -> 32;
             case EARLY_WHEN_FULL, PROMISE_UNCHECKED, ONE_PROMISE_IS_CHOSEN -> 3;
