@@ -32,6 +32,8 @@ public final class LoadBenchmark {
     private static final int PERCENT = 100;
     /** Workloads alternate in short turns, because the JIT recompiles for a workload that it first sees late. */
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
+    private static final long TURNS_PER_MINUTE = Duration.ofMinutes(1).dividedBy(WARM_UP_TURN);
+    private static final int JIT_PERCENT_WHEN_WARM = 5;
     /** Enough for the client and for etcd's caches. */
     private static final int WARM_UP_SECONDS_WITHOUT_JIT = 20;
     /** The number of connections at which a node reaches its highest throughput. */
@@ -143,8 +145,21 @@ public final class LoadBenchmark {
             int seconds = options.store().isKadmos()
                     ? options.warmUpSeconds()
                     : Math.min(options.warmUpSeconds(), WARM_UP_SECONDS_WITHOUT_JIT);
-            for (int turn = 0; turn < seconds / WARM_UP_TURN.toSeconds(); turn++) {
-                unbounded.run(options.works().get(turn % options.works().size()), WARM_UP_TURN);
+            long turns = seconds / WARM_UP_TURN.toSeconds();
+            long beganNanos = System.nanoTime();
+            double jitPercent = PERCENT;
+            for (int turn = 0; turn < turns && jitPercent >= JIT_PERCENT_WHEN_WARM;) {
+                CpuTime before = CpuTime.of(nodes.pids());
+                long requests = 0;
+                for (long end = Math.min(turns, turn + TURNS_PER_MINUTE); turn < end; turn++) {
+                    requests += unbounded.run(options.works().get(turn % options.works().size()), WARM_UP_TURN)
+                            .latencies().getTotalCount();
+                }
+                CpuTime used = CpuTime.of(nodes.pids()).since(before);
+                jitPercent = PERCENT * (1 - (double) used.nanosWithoutJit() / used.total());
+                System.out.printf("%s, after %d s of warm-up: %d requests, the JIT took %.1f%%, µs per request: %s%n",
+                        options.name(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos), requests,
+                        jitPercent, used.describe(MICROS * requests));
             }
         }
 
@@ -162,6 +177,7 @@ public final class LoadBenchmark {
                 System.out.println(options.name() + " " + switch (ending) {
                     case IDLE -> idle(span);
                     case ONE_WRITER -> oneWriter(span);
+                    case BALANCER -> options.store().isKadmos() ? balanced(span) : "has no balancer";
                     case OVERLOAD -> crowd(BUSY_CONNECTIONS, span) + "\n" + crowd(TOO_MANY_CONNECTIONS, span);
                     case KILL -> kill(span);
                     case DRAIN -> drain(span);
@@ -187,6 +203,23 @@ public final class LoadBenchmark {
             }
             return "one writer %s %.2f syncs per write".formatted(row(Work.PUT_KEYED, measured),
                     (syncs() - before) / measured.stream().mapToLong(Measured::requests).sum());
+        }
+
+        private String balanced(Duration span) throws IOException, InterruptedException {
+            Work work = options.works().getFirst();
+            Map<Balancer.Routing, List<Measured>> measured = new EnumMap<>(Balancer.Routing.class);
+            try (Balancer balancer = new Balancer(nodes)) {
+                for (int round = 0; round < options.rounds(); round++) {
+                    for (Balancer.Routing routing : Balancer.Routing.values()) {
+                        Load routed = new Load(List.of(balancer.port(routing)), options);
+                        Measured one = Measured.of(routed, work, span, nodes.pids());
+                        measured.computeIfAbsent(routing, _ -> new ArrayList<>()).add(one);
+                        System.out.println(routing + " " + row(work, List.of(one)));
+                    }
+                }
+            }
+            return measured.entrySet().stream().map(each -> each.getKey() + " " + row(work, each.getValue()))
+                    .collect(Collectors.joining("\n", "through HAProxy\n", ""));
         }
 
         private double syncs() throws IOException {

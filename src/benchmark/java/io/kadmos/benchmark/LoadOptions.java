@@ -25,7 +25,8 @@ import java.util.Map;
  * @param connections the total across all nodes
  * @param rate requests per second across all connections; 0 for unlimited. At a fixed rate, a connection has one
  *     request at a time, and latency counts from when the request was due
- * @param warmUpSeconds the total warm-up time of all workloads, before the first round
+ * @param warmUpSeconds the longest warm-up time of all workloads together. The warm-up ends earlier after a minute in
+ *     which the JIT took under 5% of the CPU time
  * @param seconds the duration of one workload in one round
  * @param setup the steps before the warm-up
  * @param endings the scenarios to run after the last round
@@ -39,6 +40,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
         IDLE,
         /** One client sends 200 keyed writes per second, for as many rounds as the workloads. */
         ONE_WRITER,
+        /** The first workload through each routing of a {@link Balancer}, for as many rounds as the workloads. */
+        BALANCER,
         /** The first workload at the optimal number of clients, then at far more than the nodes admit. */
         OVERLOAD,
         /** The first workload through all nodes but one, which is killed after a quarter of the time. */

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
@@ -62,10 +61,15 @@ final class Tls {
         return Optional.ofNullable(BY_PORT.get(port));
     }
 
+    /** Tells clients that a port has this certificate and token. */
+    void secures(int port) {
+        BY_PORT.put(port, this);
+    }
+
     /** Starts nodes like another launcher, but secured. */
     Nodes.Launcher securing(Nodes.Launcher plain) {
         return (places, node, java) -> {
-            BY_PORT.put(places.clients().get(node), this);
+            secures(places.clients().get(node));
             List<String> command = new ArrayList<>(plain.command(places, node, java));
             if (store.isKadmos()) {
                 command.addAll(List.of("--server.ssl.bundle=web",
