@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.runtime.Transport;
 
 /**
  * All outgoing large messages (protocol.md W7). A message that would exceed a limit fails immediately
@@ -29,6 +30,7 @@ final class OutboundMessages {
     private final int maxBytesPerPeer;
     private final long idleNanos;
     private final Outboxes outboxes;
+    private final Transport transport;
     private final Map<Id, OutboundQueue> queues = new LinkedHashMap<>();
     /** The path that was used last comes last. */
     private final Map<Id, Known> paths = new LruMap<>(MAX_PATHS);
@@ -39,13 +41,14 @@ final class OutboundMessages {
     /** What is known about the path to a peer. */
     private record Known(Path path, PathSize size) {}
 
-    OutboundMessages(ChannelSettings settings, Outboxes outboxes, RandomGenerator random,
+    OutboundMessages(ChannelSettings settings, Outboxes outboxes, Transport transport, RandomGenerator random,
             Predicate<Id> understandsProbes) {
         this.baseDatagramBytes = settings.maxDatagramBytes();
         this.maxBytes = settings.sendingBytes();
         this.maxBytesPerPeer = Math.max(maxBytes / PEERS_AT_LEAST, Channel.MAX_MESSAGE_BYTES);
         this.idleNanos = settings.largeMessageIdle().toNanos();
         this.outboxes = outboxes;
+        this.transport = transport;
         this.understandsProbes = understandsProbes;
         this.nextId = random.nextLong();
     }
@@ -55,8 +58,8 @@ final class OutboundMessages {
         if (!hasCapacity(to.id(), message.length)) {
             return Sending.FAILED;
         }
-        Known known = paths.computeIfAbsent(to.id(),
-                peer -> new Known(new Path(), new PathSize(baseDatagramBytes, () -> understandsProbes.test(peer))));
+        Known known = paths.computeIfAbsent(to.id(), peer -> new Known(new Path(),
+                new PathSize(baseDatagramBytes, () -> understandsProbes.test(peer), transport::sendsBatches)));
         return queues.computeIfAbsent(to.id(), _ -> new OutboundQueue(to, known.path(), known.size(), outboxes))
                 .add(nextId++, message, to);
     }
@@ -83,11 +86,14 @@ final class OutboundMessages {
     }
 
     /** Processes the acknowledgement of a probe. The caller must call {@link #advance} next. */
-    void acknowledge(Id peer, Frame.Probed probed) {
-        Known known = paths.get(peer);
+    void acknowledge(Contact peer, Frame.Probed probed) {
+        Known known = paths.get(peer.id());
         if (known != null && known.size().acknowledge(probed.datagramBytes())) {
             known.path().resetWindow();
-            Optional.ofNullable(queues.get(peer)).ifPresent(OutboundQueue::endOversized);
+            Optional.ofNullable(queues.get(peer.id())).ifPresent(OutboundQueue::endOversized);
+        }
+        if (known != null && known.size().losesBatches()) {
+            transport.stopBatches(peer.endpoint());
         }
     }
 

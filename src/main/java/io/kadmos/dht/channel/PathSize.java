@@ -20,13 +20,19 @@ final class PathSize {
     /** The path has narrowed if this many control probes arrive in a row, without a full-size probe among them. */
     static final int MAX_CONTROLS = 4;
 
+    /** Two probes of this size leave in one batch. It is above the base size, and below every candidate. */
+    private static final int BATCHED_BYTES = 1_300;
+    /** The path loses batches if this many full-size probes arrive in a row, without a batched probe among them. */
+    private static final int MAX_SINGLES = 6;
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final int baseBytes;
     private final BooleanSupplier understandsProbes;
+    private final BooleanSupplier sendsBatches;
     private int bytes;
     private int controls;
+    private int singles;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long searchDueNanos = Long.MIN_VALUE;
     private long checkDueNanos = Long.MIN_VALUE;
@@ -39,7 +45,8 @@ final class PathSize {
      * @param baseBytes the size that every path must carry
      * @param understandsProbes whether the peer's current version receives larger datagrams and acknowledges probes
      */
-    PathSize(int baseBytes, BooleanSupplier understandsProbes) {
+    PathSize(int baseBytes, BooleanSupplier understandsProbes, BooleanSupplier sendsBatches) {
+        this.sendsBatches = sendsBatches;
         this.understandsProbes = understandsProbes;
         this.baseBytes = baseBytes;
         this.bytes = baseBytes;
@@ -72,11 +79,24 @@ final class PathSize {
             return List.of();
         }
         checkDueNanos = nowNanos + intervalNanos;
-        return List.of(bytes, CONTROL_BYTES);
+        // The batch is first, because a full queue drops the last datagrams.
+        return sendsBatches.getAsBoolean()
+                ? List.of(BATCHED_BYTES, BATCHED_BYTES, bytes, CONTROL_BYTES)
+                : List.of(bytes, CONTROL_BYTES);
+    }
+
+    /** Whether this node sends batches, although the path carries only single datagrams. */
+    boolean losesBatches() {
+        return singles >= MAX_SINGLES && sendsBatches.getAsBoolean();
     }
 
     /** Processes the acknowledgement of a probe. Returns whether the size has changed. */
     boolean acknowledge(int probeBytes) {
+        if (probeBytes == BATCHED_BYTES || !sendsBatches.getAsBoolean()) {
+            singles = 0;
+        } else if (probeBytes == bytes) {
+            singles++;
+        }
         int before = bytes;
         if (probeBytes == CONTROL_BYTES && ++controls >= MAX_CONTROLS) {
             bytes = baseBytes;

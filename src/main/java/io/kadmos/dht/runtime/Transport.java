@@ -16,6 +16,14 @@ public interface Transport {
         send(to, datagram);
     }
 
+    /** Whether consecutive unfragmented datagrams of one size and destination leave in one batch. */
+    default boolean sendsBatches() {
+        return false;
+    }
+
+    /** Sends every datagram alone from now on, because the path to a peer loses batches (protocol.md W17). */
+    default void stopBatches(Endpoint peer) {}
+
     /** Sets the receiver, which runs on the event loop. Called once, before the first datagram arrives. */
     void onReceive(Receiver receiver);
 

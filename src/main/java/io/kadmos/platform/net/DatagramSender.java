@@ -62,6 +62,14 @@ final class DatagramSender {
         batchLimit = MAX_BATCH_DATAGRAMS;
     }
 
+    boolean sendsBatches() {
+        return batchLimit > 1;
+    }
+
+    void stopBatches() {
+        batchLimit = 1;
+    }
+
     /** Queues a datagram, or drops it if the queue is full. Returns whether it is worth waiting for further ones. */
     boolean add(Datagram datagram) {
         if (waitingBytes < UdpTransport.QUEUE_BYTES) {
@@ -108,7 +116,7 @@ final class DatagramSender {
             int sent = send(fill(1));
             if (++failedBatches == MAX_FAILED_BATCHES) {
                 LOG.info("sending datagrams one by one, because segmentation offload failed: {}", e.getMessage());
-                batchLimit = 1;
+                stopBatches();
             }
             return sent;
         }

@@ -117,6 +117,18 @@ public final class UdpTransport implements Transport, AutoCloseable {
     }
 
     @Override
+    public boolean sendsBatches() {
+        return sender.sendsBatches();
+    }
+
+    @Override
+    public void stopBatches(Endpoint peer) {
+        LOG.warn("sending datagrams one by one, because batches to {} are lost while single datagrams arrive;"
+                + " segmentation offload may be faulty in this host's kernel or network card", peer);
+        sender.stopBatches();
+    }
+
+    @Override
     public void onReceive(Receiver first) {
         receiver = first;
     }
@@ -135,7 +147,7 @@ public final class UdpTransport implements Transport, AutoCloseable {
         });
     }
 
-    /** Whether datagrams are sent and received in batches. */
+    /** Whether the offload has been linked. */
     boolean hasOffload() {
         return offload != null;
     }

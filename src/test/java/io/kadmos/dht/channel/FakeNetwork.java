@@ -115,6 +115,10 @@ public final class FakeNetwork extends FakeLoop {
         private final Link link = links.get();
         private @Nullable Receiver receiver;
         private boolean cut;
+        private final List<byte[]> batch = new ArrayList<>();
+        private Endpoint batchDestination;
+        private boolean sendsBatches;
+        private double batchLossRate;
 
         private Wire(Endpoint here) {
             this.here = here;
@@ -132,8 +136,46 @@ public final class FakeNetwork extends FakeLoop {
             }
         }
 
+        /** From now on, sends batches as a real socket does, and silently loses a share of them. */
+        void startBatches(double lostShare) {
+            sendsBatches = true;
+            batchLossRate = lostShare;
+        }
+
+        @Override
+        public boolean sendsBatches() {
+            return sendsBatches;
+        }
+
+        @Override
+        public void stopBatches(Endpoint peer) {
+            sendsBatches = false;
+        }
+
+        @Override
+        public void sendUnfragmented(Endpoint to, byte[] datagram) {
+            if (!sendsBatches) {
+                send(to, datagram);
+                return;
+            }
+            if (batch.isEmpty() || batch.getFirst().length != datagram.length || !to.equals(batchDestination)) {
+                flushBatch();
+                execute(this::flushBatch);
+            }
+            batchDestination = to;
+            batch.add(datagram);
+        }
+
+        private void flushBatch() {
+            if (!cut && (batch.size() < 2 || random.nextDouble() >= batchLossRate)) {
+                batch.forEach(datagram -> carry(here, batchDestination, datagram));
+            }
+            batch.clear();
+        }
+
         @Override
         public void send(Endpoint to, byte[] datagram) {
+            flushBatch();
             if (!cut) {
                 carry(here, to, datagram);
             }

@@ -136,6 +136,13 @@ final class UdpTransportIT {
                 plain.receive(packet);
                 assertThat(packet.getLength()).isEqualTo(sizes.get(i));
             }
+
+            loop.execute(() -> {
+                seen.add("batches: " + transport.sendsBatches());
+                transport.stopBatches(here);
+                seen.add("batches: " + transport.sendsBatches());
+            });
+            assertThat(List.of(next(), next())).containsExactly("batches: true", "batches: false");
         }
     }
 
