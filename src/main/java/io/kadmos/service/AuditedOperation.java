@@ -74,9 +74,9 @@ record AuditedOperation(Requester requester, Action action, Key key, String name
     }
 
     private void changed(Written written) {
-        report(written.replicas() == 0
-                ? new KeyAudit.Unchanged(written.applied().version())
-                : new KeyAudit.Changed(written));
+        report(written.hasChanged()
+                ? new KeyAudit.Changed(written.applied())
+                : new KeyAudit.Unchanged(written.applied().version()));
     }
 
     private void report(KeyAudit.Result result) {

@@ -121,7 +121,7 @@ public final class CopyService {
     }
 
     private void deleteSource(Requester requester, Key source, Version copied, Written copy) throws IOException {
-        if (copy.replicas() == 0) { // its version is unchanged, so a crossing move could still delete it
+        if (!copy.hasChanged()) { // its version is unchanged, so a crossing move could still delete it
             throw new Problem(Kind.WRITE_ONCE, "the destination is write-once and already has these bytes; delete the"
                     + " source instead");
         }

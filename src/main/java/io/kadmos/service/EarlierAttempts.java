@@ -79,7 +79,7 @@ public final class EarlierAttempts {
         }
         Optional<Written> earlier = success(store.earlierOutcome(write));
         earlier.ifPresent(written -> requester.audit().ended(requester.principal(), action.name(), write.key(),
-                new KeyAudit.Changed(written)));
+                new KeyAudit.Changed(written.applied())));
         return earlier;
     }
 

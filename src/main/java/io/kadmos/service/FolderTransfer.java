@@ -247,7 +247,7 @@ final class FolderTransfer {
     private boolean transferKey(Found entry, boolean overwrites) throws IOException {
         return folders.copies().transfer(requester,
                 new Transfer(entry.key(), renamed(entry, source, destination), transfer.isMove(), overwrites),
-                WriteOptions.NONE).replicas() > 0;
+                WriteOptions.NONE).hasChanged();
     }
 
     /** Looks at the markers again, because another move may have begun since the plan. */

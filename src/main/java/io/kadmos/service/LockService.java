@@ -150,7 +150,7 @@ public final class LockService {
                 .write(new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.LOCK,
                         options, new ClientWrite.Apply(acquisition)));
         if (outcome instanceof Written written) {
-            requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written));
+            requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written.applied()));
         }
         return reserve(requester,
                 outcome instanceof Refused(Held held) ? held : new Done(results.written(outcome, true)));
@@ -182,8 +182,8 @@ public final class LockService {
             return reserve(requester, refusal);
         }
         Written written = results.written(outcome, !isForced || options.idempotencyKey().isPresent());
-        if (written.replicas() > 0) {
-            requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
+        if (written.hasChanged()) {
+            requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written.applied()));
         }
         return reserve(requester, new Done(written));
     }

@@ -15,7 +15,6 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
@@ -172,7 +171,7 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
     private static KeyAudit.Result change(Applied applied) {
         return applied.fence().isEmpty()
                 ? new KeyAudit.Unchanged(applied.version())
-                : new KeyAudit.Changed(new Written(applied, 1, 1));
+                : new KeyAudit.Changed(applied);
     }
 
     static Problem problem(TransactionOutcome outcome, Transaction transaction) {

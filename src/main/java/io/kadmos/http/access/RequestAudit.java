@@ -110,8 +110,8 @@ public final class RequestAudit implements KeyAudit {
             return;
         }
         int status = switch (result) {
-            case KeyAudit.Changed(var written) ->
-                written.applied().created() && !operation.equals("DELETE") ? 201 : 204;
+            case KeyAudit.Changed(var applied) ->
+                applied.created() && !operation.equals("DELETE") ? 201 : 204;
             case KeyAudit.Unchanged _ -> 204;
             case KeyAudit.Found(var version) -> version.isPresent() ? 200 : 404;
             case KeyAudit.Failed(var problem) -> problem.status();
@@ -126,9 +126,9 @@ public final class RequestAudit implements KeyAudit {
 
     private static void describe(KeyAudit.Result result, Map<String, Object> line) {
         switch (result) {
-            case KeyAudit.Changed(var written) -> {
-                line.put("version", written.applied().version().text());
-                Optional.ofNullable(written.applied().expiresAt())
+            case KeyAudit.Changed(var applied) -> {
+                line.put("version", applied.version().text());
+                Optional.ofNullable(applied.expiresAt())
                         .ifPresent(time -> line.put("expiresAt", time.toString()));
             }
             case KeyAudit.Unchanged(var version) ->

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
@@ -110,7 +111,16 @@ final class BatchResultFormat {
 
     /** The result of a write. */
     SequencedMap<String, Object> members(boolean isDelete, Written written) {
-        Applied applied = written.applied();
+        return members(isDelete, written.applied(),
+                written.hasChanged() ? Map.of("replicas", written.durable() + "/" + written.replicas()) : Map.of());
+    }
+
+    /** The result of a write in a transaction, which reports no replicas. */
+    SequencedMap<String, Object> members(boolean isDelete, Applied applied) {
+        return members(isDelete, applied, Map.of());
+    }
+
+    private static SequencedMap<String, Object> members(boolean isDelete, Applied applied, Map<String, ?> replicas) {
         SequencedMap<String, Object> members = new LinkedHashMap<>();
         if (isDelete) {
             members.put("status", NO_CONTENT);
@@ -121,9 +131,7 @@ final class BatchResultFormat {
         if (applied.expiresAt() != null) {
             members.put("expiresAt", applied.expiresAt().toString());
         }
-        if (written.replicas() > 0) {
-            members.put("replicas", written.durable() + "/" + written.replicas());
-        }
+        members.putAll(replicas);
         if (applied.isReplay()) {
             members.put("replayed", true);
         }

@@ -15,7 +15,6 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.access.ClientNetwork;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
@@ -116,8 +115,8 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
             case Result.Got(_, var value) -> value.isEmpty()
                     ? Map.of("status", HttpServletResponse.SC_NOT_FOUND)
                     : batch.format().members(value);
-            case Result.Stored(_, var applied) -> batch.format().members(false, new Written(applied, 0, 0));
-            case Result.Deleted(_, var applied) -> batch.format().members(true, new Written(applied, 0, 0));
+            case Result.Stored(_, var applied) -> batch.format().members(false, applied);
+            case Result.Deleted(_, var applied) -> batch.format().members(true, applied);
         };
     }
 }

@@ -24,7 +24,7 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
     /** Sets the status and the headers of any write. */
     public void written(Written written, int status) {
         response.setStatus(status);
-        if (written.replicas() > 0) { // else a write-once key already had these bytes
+        if (written.hasChanged()) {
             response.setHeader("Kadmos-Replicas", written.durable() + "/" + written.replicas());
         }
         if (written.applied().isReplay()) {

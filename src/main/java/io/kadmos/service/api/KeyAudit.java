@@ -5,7 +5,7 @@ import java.util.Optional;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Written;
+import io.kadmos.dht.register.Applied;
 import io.kadmos.problem.Problem;
 
 /** Receives the result of each operation on a key that a request causes. Called from any thread; must not block. */
@@ -18,7 +18,7 @@ public interface KeyAudit {
     sealed interface Result {}
 
     /** A write was applied. */
-    record Changed(Written written) implements Result {}
+    record Changed(Applied applied) implements Result {}
 
     /** A write succeeded without a change, because a write-once key already had its bytes. */
     record Unchanged(Version version) implements Result {}

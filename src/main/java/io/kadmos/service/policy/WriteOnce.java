@@ -159,6 +159,6 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
     /** The success of a write that no replica had to store. */
     static Written unchanged(Read.Value value) {
-        return new Written(new Applied(value.version(), false, value.expiresAt(), OptionalLong.empty(), null), 0, 0);
+        return Written.unchanged(new Applied(value.version(), false, value.expiresAt(), OptionalLong.empty(), null));
     }
 }

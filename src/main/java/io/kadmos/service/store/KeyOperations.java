@@ -127,7 +127,7 @@ public final class KeyOperations {
                 : findLastWrite(write.requester(), recordOfUnchanged(write)).version();
         return version == null
                 ? null
-                : new Written(new Applied(version, false, null, OptionalLong.empty(), null, true), 0, 0);
+                : Written.unchanged(new Applied(version, false, null, OptionalLong.empty(), null, true));
     }
 
     /** Like {@link #earlierOutcome}, for a write that may also have succeeded without a change. */
