@@ -1,6 +1,7 @@
 package io.kadmos.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -51,7 +51,8 @@ final class BatchIT {
     /** A batch must release everything that it reserves. */
     @AfterEach
     void nothingIsHeld() throws InterruptedException {
-        await(() -> gateway.admission().bytes() + gateway.admission().inFlight() == 0);
+        await().pollDelay(Duration.ZERO).atMost(TIMEOUT)
+                .until(() -> gateway.admission().bytes() + gateway.admission().inFlight(), held -> held == 0);
     }
 
     @Test
@@ -137,7 +138,7 @@ final class BatchIT {
         try (Socket socket = connect("Connection: close\r\nTransfer-Encoding: chunked")) {
             sendChunk(socket, IntStream.range(0, 200).mapToObj(i -> "{\"get\":\"few/" + i + "\"}\n")
                     .collect(Collectors.joining()));
-            await(() -> gateway.admission().bytes() >= 200 * 1024); // all lines have been read
+            await().atMost(TIMEOUT).until(() -> gateway.admission().bytes() >= 200 * 1024); // all lines have been read
             assertThat(gateway.admission().inFlight()).isEqualTo(64);
             release.run();
             sendChunk(socket, "");
@@ -221,7 +222,7 @@ final class BatchIT {
         byte[] last = "{\"get\":\"held\"}\n".getBytes(StandardCharsets.US_ASCII);
         try (Socket socket = connect("Connection: close\r\nContent-Length: " + (first.length + last.length))) {
             socket.getOutputStream().write(first);
-            await(() -> gateway.get("/kv/held").body().equals("2"));
+            await().atMost(TIMEOUT).until(() -> gateway.get("/kv/held").body().equals("2"));
             assertThat(socket.getInputStream().available()).isZero();
             socket.getOutputStream().write(last);
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
@@ -239,14 +240,6 @@ final class BatchIT {
             }
         }
         assertThat(gateway.get("/kv/left").statusCode()).isEqualTo(200);
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(gateway.admission().bytes() + " bytes are held").isLessThan(deadline);
-            Thread.sleep(10);
-        }
     }
 
     private static Socket connect(String headers) throws IOException {

@@ -1,6 +1,7 @@
 package io.kadmos.http.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -179,20 +180,17 @@ final class TokenAuthorizationIT {
     void takesANewFileAndKeepsTheOldOneIfTheNewOneIsBad() throws Exception {
         String before = Files.readString(tokensFile());
         Files.writeString(tokensFile(), before + token("late", "the-late-token", "late/", "read"));
-        await("the-late-token", 404);
+        await().atMost(RELOAD).until(() -> statusOfTheLateToken() == 404);
         Files.writeString(tokensFile(), "tokens: nonsense");
-        Thread.sleep(4_000);
-        assertThat(gateway.get("/kv/late/a", "Authorization: Bearer the-late-token").statusCode()).isEqualTo(404);
+        await().atMost(RELOAD).untilAsserted(
+                () -> assertThat(gateway.get("/cluster/files", OPS).body()).contains("\"error\":\""));
+        assertThat(statusOfTheLateToken()).isEqualTo(404);
         Files.writeString(tokensFile(), before);
-        await("the-late-token", 401);
+        await().atMost(RELOAD).until(() -> statusOfTheLateToken() == 401);
     }
 
-    private static void await(String token, int status) throws InterruptedException {
-        long deadline = System.nanoTime() + RELOAD.toNanos();
-        while (gateway.get("/kv/late/a", "Authorization: Bearer " + token).statusCode() != status) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            Thread.sleep(100);
-        }
+    private static int statusOfTheLateToken() {
+        return gateway.get("/kv/late/a", "Authorization: Bearer the-late-token").statusCode();
     }
 
     private static Path tokensFile() {

@@ -1,6 +1,7 @@
 package io.kadmos.http.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ final class SlowSubscriberIT {
         try (RunningGateway gateway = RunningGateway.start(); Socket slow = follow(gateway)) {
             AtomicInteger reported = new AtomicInteger();
             Thread quick = Thread.startVirtualThread(() -> read(gateway, reported));
-            await(() -> gateway.eventFeed().followers() == 2);
+            await().atMost(TIMEOUT).until(() -> gateway.eventFeed().followers() == 2);
             long before = usedBytes();
             long growth = 0;
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -78,7 +78,8 @@ final class SlowSubscriberIT {
             gateway.eventFeed().accept(new NodeEvent.BugCaught(LONG_TEXT + i));
         }
         assertThat(gateway.put("/kv/meanwhile", "value").statusCode()).isIn(201, 204);
-        await(() -> reported.get() >= round * EVENTS_A_ROUND);
+        await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT)
+                .until(() -> reported.get() >= round * EVENTS_A_ROUND);
     }
 
     private static Socket follow(RunningGateway gateway) throws IOException {
@@ -115,13 +116,5 @@ final class SlowSubscriberIT {
     private static long usedBytes() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            Thread.sleep(20);
-        }
     }
 }

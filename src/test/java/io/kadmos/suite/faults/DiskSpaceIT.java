@@ -1,6 +1,7 @@
 package io.kadmos.suite.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.File;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -57,18 +57,19 @@ final class DiskSpaceIT {
                 assertThat(put(node, i % 5, LARGE_BYTES)).as("write %d", i).isIn(201, 204);
             }
             int stored = fill(node, LARGE_BYTES);
-            await("status reports the full disk", () -> {
+            await("status reports the full disk").atMost(TIMEOUT).until(() -> {
                 fill(node, LARGE_BYTES);
                 return status(node).matches("(?s)1 .*Problem: alone has a .*full disk.*Delete keys.*");
             });
 
             delete(node, IntStream.range(0, stored).filter(key -> key % 2 == 0));
-            await("the space is usable", () -> put(node, 0, LARGE_BYTES) == 201);
+            await("the space is usable").atMost(TIMEOUT).until(() -> put(node, 0, LARGE_BYTES) == 201);
             for (int key = 2; key < stored / 2; key += 2) {
                 assertThat(put(node, key, LARGE_BYTES)).isEqualTo(201);
             }
             assertStored(node, IntStream.range(0, stored).filter(key -> key % 2 == 1), LARGE_BYTES);
-            await("status reports health", () -> status(node).matches("(?s)0 .*USED +RECLAIMABLE +FREE.*MiB.*"));
+            await("status reports health").atMost(TIMEOUT)
+                    .until(() -> status(node).matches("(?s)0 .*USED +RECLAIMABLE +FREE.*MiB.*"));
         }
     }
 
@@ -98,7 +99,8 @@ final class DiskSpaceIT {
             small.start();
             small.await("storage-full");
             delete(small, IntStream.range(0, stored).filter(key -> key % 4 != 0));
-            await("the space is freed", () -> volume.freeBytes() > 50 * MIB && valueBytes(small) < stored * 200_000L);
+            await("the space is freed").atMost(TIMEOUT)
+                    .until(() -> volume.freeBytes() > 50 * MIB && valueBytes(small) < stored * 200_000L);
             small.drain();
             small.awaitDrained();
             assertStored(first, IntStream.range(0, stored).filter(key -> key % 4 == 0), 500_000);
@@ -120,7 +122,7 @@ final class DiskSpaceIT {
             }
             delete(node, IntStream.range(0, 220).map(key -> 2 * key));
 
-            await("the space is freed", () -> valueBytes(node) < 1.25 * 220 * 900_000);
+            await("the space is freed").atMost(TIMEOUT).until(() -> valueBytes(node) < 1.25 * 220 * 900_000);
             assertStored(node, IntStream.range(0, 220).map(key -> 2 * key + 1), 900_000);
         }
     }
@@ -181,13 +183,5 @@ final class DiskSpaceIT {
         return Stream.of("db", "db/values").map(name -> node.data().resolve(name).toFile().listFiles())
                 .filter(Objects::nonNull).flatMap(Stream::of)
                 .filter(file -> file.getName().matches(".*\\.blob|\\p{XDigit}{16}")).mapToLong(File::length).sum();
-    }
-
-    private static void await(String what, Callable<Boolean> holds) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!holds.call()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-            Thread.sleep(250);
-        }
     }
 }

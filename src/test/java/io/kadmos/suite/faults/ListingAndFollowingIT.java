@@ -1,11 +1,13 @@
 package io.kadmos.suite.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
@@ -81,9 +83,7 @@ final class ListingAndFollowingIT {
     private static void work(Listers listers, KeyFollowers followers) throws Exception {
         int enough = followers.writes() + WRITES;
         listers.awaitLists(LISTS);
-        while (followers.writes() < enough) {
-            Thread.sleep(10);
-        }
+        await().atMost(Duration.ofMinutes(5)).until(followers::writes, writes -> writes >= enough);
         followers.compare();
         System.out.println(listers + " " + followers);
     }
