@@ -3,10 +3,11 @@
 #   docker build -t kadmos .
 #   docker run --rm -p 8080:8080 -v kadmos:/data kadmos
 #
-# Uses only syntax that both BuildKit and the classic builder accept.
+# Uses only syntax that both BuildKit and the classic builder accept. The base images are those of Ubuntu 24.04, because
+# the tar of 26.04 fails under Rosetta and older versions of QEMU.
 
 # Builds the jar. The libraries and the SBOM are kept separate, because they change less often than the sources.
-FROM eclipse-temurin:25-jdk AS build
+FROM eclipse-temurin:25-jdk-noble AS build
 WORKDIR /build
 COPY .mvn .mvn
 COPY mvnw pom.xml ./
@@ -20,14 +21,14 @@ RUN sh mvnw -B -ntp -q -Pfast prepare-package jar:jar -Dmaven.test.skip -Dcyclon
 
 # Trains the AOT cache. The cache is valid only for the same JVM, options and file paths, so it is built from the image
 # that uses it.
-FROM eclipse-temurin:25-jre AS trained
+FROM eclipse-temurin:25-jre-noble AS trained
 WORKDIR /kadmos
 COPY --from=build /kadmos/lib lib
 COPY --from=build /kadmos/kadmos.jar ./
 COPY src/main/jvm.options src/main/docker/container.options src/main/docker/train.sh ./
 RUN bash train.sh && mkdir /data
 
-FROM eclipse-temurin:25-jre
+FROM eclipse-temurin:25-jre-noble
 ARG VERSION=0.10.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Kadmos" \
