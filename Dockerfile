@@ -27,6 +27,9 @@ COPY --from=build /kadmos/lib lib
 COPY --from=build /kadmos/kadmos.jar ./
 COPY src/main/jvm.options src/main/docker/container.options src/main/docker/train.sh ./
 RUN bash train.sh && mkdir /data
+# COPY keeps the modes of the clone, which may exclude the image's user.
+COPY src/main/docker/healthcheck.sh src/main/docker/kadmos ./
+RUN chmod 755 healthcheck.sh kadmos
 
 FROM eclipse-temurin:25-jre-noble
 ARG VERSION=0.10.0
@@ -38,8 +41,8 @@ LABEL org.opencontainers.image.title="Kadmos" \
       org.opencontainers.image.revision="$REVISION"
 COPY --from=trained --chown=10001:10001 /data /data
 COPY --from=trained /kadmos/lib /kadmos/lib
-COPY src/main/docker/healthcheck.sh /kadmos/
-COPY src/main/docker/kadmos /usr/bin/
+COPY --from=trained /kadmos/healthcheck.sh /kadmos/
+COPY --from=trained /kadmos/kadmos /usr/bin/
 COPY --from=trained /kadmos/kadmos.jar /kadmos/java.options /kadmos/java.flags /kadmos/kadmos.aot \
      /kadmos/cli.options /kadmos/cli.aot /kadmos/
 # The node writes only to /data, apart from short-lived files in /tmp. Without the variable for the C library, RocksDB

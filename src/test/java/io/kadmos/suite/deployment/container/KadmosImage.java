@@ -10,6 +10,9 @@ import java.nio.charset.StandardCharsets;
 final class KadmosImage {
 
     private static final String NAME = "kadmos";
+    /** The files get the modes of a clone with umask 027, which must not reach the image. */
+    private static final String BUILD = "tar -c --mode=g-w,o= --anchored --exclude-from=.dockerignore .mvn *"
+            + " | docker build --tag " + NAME + " -";
 
     private KadmosImage() {}
 
@@ -19,7 +22,7 @@ final class KadmosImage {
         if (given != null) {
             return given;
         }
-        Process build = new ProcessBuilder("docker", "build", "--tag", NAME, ".").redirectErrorStream(true).start();
+        Process build = new ProcessBuilder("bash", "-o", "pipefail", "-c", BUILD).redirectErrorStream(true).start();
         String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (build.waitFor() != 0) {
             throw new AssertionError("the image cannot be built:\n" + output);
