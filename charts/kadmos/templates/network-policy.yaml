@@ -42,9 +42,10 @@ spec:
       from:
         - ipBlock: { cidr: 169.254.7.127/32 }
     {{- if and .Values.networkPolicy.allowExternal (has (dict "namespaceSelector" dict) .Values.networkPolicy.managementFrom) }}
-    # The tunnel of the ambient mode. It reaches both TCP ports, so it is open only if they admit every pod.
+    # The proxies of the ambient mode and of Linkerd. They reach both TCP ports, so both must admit every pod.
     - ports:
         - { port: 15008, protocol: TCP }
+        - { port: 4143, protocol: TCP }
       from:
         - namespaceSelector: {}
     {{- end }}

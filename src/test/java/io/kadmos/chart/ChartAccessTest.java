@@ -48,13 +48,13 @@ final class ChartAccessTest {
         assertThat(rules.getLast().getFrom().getFirst().getIpBlock().getCidr()).isEqualTo("192.0.2.0/24");
     }
 
-    /** The tunnel of Istio's ambient mode reaches every TCP port, so it must not undo a restriction. */
+    /** The proxies of Istio's ambient mode and of Linkerd reach every TCP port, so they must not undo a restriction. */
     @Test
-    void admitsTheAmbientMeshOnlyIfAllPodsMayConnect() throws IOException {
-        assertThat(policy(DEFAULTS)).contains("15008", "169.254.7.127/32");
-        assertThat(policy(Map.of("networkPolicy.allowExternal", false))).doesNotContain("15008");
+    void admitsMeshesOnlyIfAllPodsMayConnect() throws IOException {
+        assertThat(policy(DEFAULTS)).contains("15008", "4143", "169.254.7.127/32");
+        assertThat(policy(Map.of("networkPolicy.allowExternal", false))).doesNotContain("15008", "4143");
         assertThat(policy(Map.of("networkPolicy.managementFrom[0].ipBlock.cidr", "192.0.2.0/24")))
-                .doesNotContain("15008");
+                .doesNotContain("15008", "4143");
     }
 
     private static String policy(Map<String, ?> values) throws IOException {
