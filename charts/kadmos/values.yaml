@@ -108,6 +108,10 @@ audit:
   # "off", writes or all. The lines go to the pods' standard output. See docs/audit.md.
   level: "off"
 
+cleanupJob:
+  # A hook Job removes the pod of helm test after an uninstall. Turn it off with Argo CD.
+  enabled: true
+
 secretsJob:
   # A hook Job creates the generated Secrets once. If this or rbac.create is false, they are part of the manifest
   # instead: helm rollback then restores earlier keys, and helm template generates new ones on every run.

@@ -71,6 +71,8 @@ final class ChartJobsTest {
     @Test
     void aReleaseThatCannotRunJobsUninstallsWithoutOne() throws IOException {
         assertThat(RenderedChart.withHooks(directory, Map.of("secretsJob.enabled", false)).all(V1Job.class)).isEmpty();
+        assertThat(RenderedChart.withHooks(directory, Map.of("cleanupJob.enabled", false)).all(V1Job.class))
+                .map(job -> job.getMetadata().getName()).containsExactly("kadmos-init-hook");
     }
 
     @Test
