@@ -1,12 +1,17 @@
 {{- define "kadmos.testScript" -}}
 {{- $name := include "kadmos.fullname" . -}}
-# ask HOST PORT METHOD PATH [BODY]: prints the answer.
+# ask SERVICE PORT METHOD PATH [BODY]: prints the response.
 ask() {
+  # A mesh needs the Service's name in Host. If kadmos.http.allowed-hosts lacks that name, an IP address still passes.
+  response=$(host=$1.{{ .Release.Namespace }}.svc:$2 send "$@")
+  [[ "$response" != *kadmos.http.allowed-hosts* ]] || response=$(host=127.0.0.1 send "$@")
+  echo "$response"
+}
+send() {
   # A network policy may admit a new pod only after some seconds.
   until exec 3<> "/dev/tcp/$1/$2"; do ((SECONDS < 60)) || return; sleep 1; done
-  # An IP address is a valid Host whatever kadmos.http.allowed-hosts says.
-  printf '%s %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' \
-    "$3" "$4" "$TOKEN" "$(printf %s "${5:-}" | wc -c)" "${5:-}" >&3
+  printf '%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' \
+    "$3" "$4" "$host" "$TOKEN" "$(printf %s "${5:-}" | wc -c)" "${5:-}" >&3
   cat <&3
 }
 expect() {

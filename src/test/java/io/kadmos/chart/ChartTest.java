@@ -99,7 +99,8 @@ final class ChartTest {
         V1Pod test = RenderedChart.withTestPod(directory).one(V1Pod.class, "kadmos-smoke-test");
         expectRestricted(test.getSpec());
         assertThat(test.getSpec().getContainers().getFirst().getArgs().getFirst())
-                .contains("ask kadmos-headless 9080 GET /actuator/health/readiness", "ask kadmos 8080 PUT");
+                .contains("ask kadmos-headless 9080 GET /actuator/health/readiness", "ask kadmos 8080 PUT")
+                .contains("host=$1." + test.getMetadata().getNamespace() + ".svc:$2");
     }
 
     @Test
