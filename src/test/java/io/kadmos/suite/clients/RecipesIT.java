@@ -234,13 +234,15 @@ final class RecipesIT {
     }
 
     @Test
-    void aGeneratedJavaClientWorks() throws Exception {
+    void aGeneratedJavaClientWorksAndRepeatsNoWrite() throws Exception {
+        write("RoundTrip.java", Files.readString(CLIENTS.resolve("RoundTrip.java.txt")).replace(
+                "// The recipe creates the client here.",
+                codeBlocks("docs/reference/generated-clients.md", "Java", "b").getLast()));
         assertThat(run("clients", generate("Java") + """
                 %s -q -f client dependency:build-classpath -Dmdep.outputFile="$PWD/classpath"
-                cp '%s' client/src/main/java/RoundTrip.java
-                "$JAVA" -XX:TieredStopAtLevel=1 -cp "$(cat classpath)" client/src/main/java/RoundTrip.java %s
-                """.formatted(MAVEN, CLIENTS.resolve("RoundTrip.java.txt"), url("b"))))
-                .contains("round trip complete");
+                mv RoundTrip.java client/src/main/java
+                "$JAVA" -XX:TieredStopAtLevel=1 -cp "$(cat classpath)" client/src/main/java/RoundTrip.java
+                """.formatted(MAVEN))).contains("round trip complete");
     }
 
     @Test
