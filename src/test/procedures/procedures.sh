@@ -1,5 +1,6 @@
 #!/bin/bash
 # The life of one cluster from "kadmos init", by the steps of the guide. Each check is also seen to fail.
+# Each procedure that an operator repeats runs twice in a row.
 set -Eeuo pipefail
 # shellcheck source=src/test/procedures/machines.sh
 . "$SCRIPTS/machines.sh"
@@ -127,6 +128,20 @@ expect '^0$' grep -c Warning <(kadmos status --url https://host-0:8080 || echo W
 verify removing-an-entry-1
 verify removing-an-entry-2
 
+echo "== Rotate a token"
+(
+    old=cart token=$(kadmos token add cart --rule carts/=write)
+    for _ in 1 2; do
+        previous=$token
+        step rotating-a-token-1
+        expect '^20' put_as "$previous" host-1 carts/1
+        step rotating-a-token-2 shop "$old"
+        expect '^20' put_as "$token" host-1 carts/1
+        expect 401 put_as "$previous" host-1 carts/1
+        old=$name
+    done
+)
+
 echo "== Renew a certificate that is about to expire"
 openssl pkcs12 -in kadmos-cluster/ca.p12 -passin pass:kadmos -nodes -out authority.pem
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=expiring -days 3 \
@@ -139,8 +154,16 @@ seconds_left() {
         | awk '/^ssl_chain_expiry_seconds.*source="keystore"/ { print ($NF < 14 * 86400 ? "few" : "many") }' | xargs
 }
 expect '^few$' seconds_left
-step renewing-certificates-1
-verify renewing-certificates-2
+serves_its_new_certificate() {
+    cmp -s <(openssl s_client -connect "$1:8080" < /dev/null 2> /dev/null | openssl x509) \
+        <(openssl x509 -in "$top/$1/etc/kadmos/tls.pem") && ! cmp -s "$top/$1"/{etc/kadmos/tls.pem,root/tls.pem}
+}
+for _ in 1 2; do
+    for host in host-{0,1,2}; do ssh "root@$host" 'cp /etc/kadmos/tls.pem .'; done
+    step renewing-certificates-1
+    verify renewing-certificates-2
+    for host in host-{0,1,2}; do eventually serves_its_new_certificate "$host"; done
+done
 expect '^many$' seconds_left
 expect '"warnings":\[\]' kadmos status --json
 accepts_the_load_balancers_name host-1
@@ -190,6 +213,8 @@ refute rotating-the-cluster-secret-2 'different keyrings'
 ssh root@host-2 'rm /etc/kadmos/keyring/stray.key'
 rotate 4
 rotate 5
+for number in 3 4 5; do rotate $number; done
+for host in host-{0,1,2}; do cat "$top/$host"/etc/kadmos/keyring/*.key | cmp - kadmos-cluster/cluster.secret; done
 touch stop && wait $writer
 expect '^201 204$' xargs < <(sort -u codes)
 
@@ -203,24 +228,26 @@ expect 000 put_as secret-cut host-1 carts/probe --max-time 0.5
 returns_without host-1 secret-cut secret-cut-file partition del host-1
 
 echo "== Replace a dead machine"
-stop_node host-1 KILL
-new_machine host-1
-eventually replication_times_out "is unhealthy"
-verify replacing-a-dead-node-1
-expect 'must get the current tokens file before it starts' kadmos status
-expect 'exit code 4' eval "$(text restarting-nodes-1 | sed 's/host-1 --wait 600/host-2/') || echo exit code \$?"
-expect 'use --replace' kadmos init --add host-1
-step replacing-a-dead-node-2
-expect '^tokens files: $' echo "tokens files: $(find kadmos-cluster/host-1 -name tokens.yaml)"
-step adding-a-machine-2
-refute adding-a-machine-3 host-1
-install_on host-1
-keeps_stored_access host-1 # it has no policies file, and a revoked entry
-verify adding-a-machine-3
-verify waiting-for-full-replication-1
-verify removing-an-entry-2
-verify zones-1
-expect hello kadmos get greeting --url https://host-1:8080
+for _ in 1 2; do
+    stop_node host-1 KILL
+    new_machine host-1
+    eventually replication_times_out "is unhealthy"
+    verify replacing-a-dead-node-1
+    expect 'must get the current tokens file before it starts' kadmos status
+    expect 'exit code 4' eval "$(text restarting-nodes-1 | sed 's/host-1 --wait 600/host-2/') || echo exit code \$?"
+    expect 'use --replace' kadmos init --add host-1
+    step replacing-a-dead-node-2
+    expect '^tokens files: $' echo "tokens files: $(find kadmos-cluster/host-1 -name tokens.yaml)"
+    step adding-a-machine-2
+    refute adding-a-machine-3 host-1
+    install_on host-1
+    keeps_stored_access host-1 # it has no policies file, and a revoked entry
+    verify adding-a-machine-3
+    verify waiting-for-full-replication-1
+    verify removing-an-entry-2
+    verify zones-1
+    expect hello kadmos get greeting --url https://host-1:8080
+done
 
 echo "== Add a machine, and drain it"
 step adding-a-machine-1 "kadmos init" "kadmos init --zone a"
@@ -261,16 +288,23 @@ expect hello kadmos get greeting
 keeps_stored_access host-0
 
 echo "== Restore into a new cluster, whose first token the backup has revoked"
-stop_node host-0 KILL
-ssh root@host-0 'rm -r /var/lib/kadmos; KADMOS_CLUSTER_INITIALMEMBERS=host-0 systemctl enable --now kadmos'
-step_on host-0 restarting-nodes-2
-KADMOS_TOKEN=$first
-refute restoring-a-backup-1 'a token cannot revoke itself'
-step restoring-a-backup-2
-step restoring-a-backup-1
-KADMOS_TOKEN=$(< second.token)
-expect hello kadmos get greeting
-keeps_stored_access host-0
+for round in 1 2; do
+    if [ "$round" = 2 ]; then
+        kadmos put greeting "hello again"
+        step taking-a-backup-1
+    fi
+    stop_node host-0 KILL
+    ssh root@host-0 'rm -r /var/lib/kadmos; KADMOS_CLUSTER_INITIALMEMBERS=host-0 systemctl enable --now kadmos'
+    step_on host-0 restarting-nodes-2
+    KADMOS_TOKEN=$first
+    refute restoring-a-backup-1 'a token cannot revoke itself'
+    step restoring-a-backup-2
+    step restoring-a-backup-1
+    KADMOS_TOKEN=$(< second.token)
+    expect hello kadmos get greeting
+    keeps_stored_access host-0
+done
+expect "hello again" kadmos get greeting
 
 echo "== Lose the token named operator"
 kadmos token create rescue --allow admin 2> rescue | ssh root@host-0 "cat >> $tokens"
