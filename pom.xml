@@ -851,6 +851,7 @@
                                     <toolchain>jdk</toolchain>
                                     <outputFile>${project.build.directory}/training.log</outputFile>
                                     <arguments>
+                                        <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
                                         <argument>@src/main/jvm.options</argument>
                                         <argument>-Xmx512m</argument>
                                         <argument>-XX:AOTCacheOutput=${project.build.directory}/kadmos.aot</argument>

@@ -15,8 +15,7 @@ final class JvmOptionsTest {
     /** The JVM turns adapter caching on when it creates a cache, unless the command line turns it off. */
     @Test
     void noCacheHoldsMachineCodeAndAllCompilerThreadsStartAtOnce() throws Exception {
-        Process java = JavaCommand.tool("java").with("@src/main/jvm.options", "-XX:+PrintFlagsFinal", "-version")
-                .builder().redirectErrorStream(true).start();
+        Process java = java().with("-XX:+PrintFlagsFinal", "-version").builder().redirectErrorStream(true).start();
 
         assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .containsPattern("AOTAdapterCaching += false .*command line")
@@ -27,10 +26,15 @@ final class JvmOptionsTest {
     /** Without glibc, the JVM warns that it cannot trim its native heap. */
     @Test
     void onlyTheWarningsAboutTrimmingAreOff() throws Exception {
-        Process java = JavaCommand.tool("java").with("@src/main/jvm.options", "-Xlog:logging", "-version").builder()
-                .redirectErrorStream(true).start();
+        Process java = java().with("-Xlog:logging", "-version").builder().redirectErrorStream(true).start();
 
         assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .containsPattern("stdout all=warning,\\S*trimnative\\S*=off");
+    }
+
+    /** Like the launcher, this rejects an unknown option unless Java is newer than the file. */
+    private static JavaCommand java() {
+        String sign = Runtime.version().feature() < 27 ? "-" : "+";
+        return JavaCommand.tool("java").with("-XX:" + sign + "IgnoreUnrecognizedVMOptions", "@src/main/jvm.options");
     }
 }
