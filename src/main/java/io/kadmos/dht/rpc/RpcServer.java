@@ -87,7 +87,7 @@ final class RpcServer {
         RequestHandler<Request> handler = handlers.get(request.getClass());
         if (handler == null) {
             respond(caller, id, new Response.Unsupported());
-        } else if (working.size() >= capacity(caller)) {
+        } else if (working.size() >= capacity(caller, request)) {
             respond(caller, id, new Response.Busy());
         } else {
             Exchange exchange = new Exchange(caller, envelope, request, nowNanos);
@@ -149,9 +149,15 @@ final class RpcServer {
         }
     }
 
-    /** Half of the capacity is reserved for validated addresses, so replays cannot starve peers (protocol.md W15). */
-    private int capacity(Contact caller) {
-        return channel.isUnverified(caller.endpoint()) ? MAX_WORKING / 2 : MAX_WORKING;
+    /**
+     * Half of the capacity is reserved for validated addresses, so replays cannot starve peers (protocol.md W15). Their
+     * handshakes get more, because no response of a new sender instance counts before one (protocol.md W18).
+     */
+    private int capacity(Contact caller, Request request) {
+        if (channel.isUnverified(caller.endpoint())) {
+            return MAX_WORKING / 2;
+        }
+        return request instanceof Request.Hello ? 2 * MAX_WORKING : MAX_WORKING;
     }
 
     private boolean repeatResponse(Contact caller, ExchangeId id, long nowNanos) {

@@ -226,6 +226,9 @@ class RpcTest {
         stage.run(SECOND);
         assertThat(responses).hasSize(RpcServer.MAX_WORKING);
         assertThat(refused).containsExactly(new CallResult.Refused("busy"));
+        List<CallResult> handshake = alice.ask(bob, new Request.Hello(respondToHandshakes()), TIMEOUT);
+        stage.run(SECOND);
+        assertThat(handshake).singleElement().isInstanceOf(CallResult.Responded.class);
         // A request whose handler never responds does not count as in progress forever.
         stage.run(RpcServer.ABANDONED_AFTER);
         List<CallResult> worked = alice.ask(bob, PING, TIMEOUT);
@@ -299,9 +302,7 @@ class RpcTest {
 
     @Test
     void sendsOnlyHandshakesToAnUnidentifiedNode() {
-        Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
-                NodeState.JOINING, 0, "test", 7, false, Announcement.NONE);
-        bob.rpc().on(Request.Hello.class, (_, _, reply) -> reply.accept(new Response.Welcome(who)));
+        Introduction who = respondToHandshakes();
         respondToPings();
         Contact unnamed = new Contact(Id.ZERO, bob.contact().endpoint());
         List<CallResult> contacted = alice.ask(unnamed, new Request.Hello(who), TIMEOUT);
@@ -361,5 +362,12 @@ class RpcTest {
             served.add(request);
             reply.accept(new Response.Pong(2));
         });
+    }
+
+    private Introduction respondToHandshakes() {
+        Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
+                NodeState.JOINING, 0, "test", 7, false, Announcement.NONE);
+        bob.rpc().on(Request.Hello.class, (_, _, reply) -> reply.accept(new Response.Welcome(who)));
+        return who;
     }
 }
