@@ -373,12 +373,18 @@ final class ControlPlaneIT {
         }
     }
 
-    /** Rotates the secret twice with the commands of the README, and returns the keyring. */
-    private static Map<String, String> rotate(HelmRelease release) throws Exception {
+    private static List<String> stepsOf(String heading) throws IOException {
         String page = Files.readString(Path.of("charts/kadmos/README.md"));
-        String section = page.substring(page.indexOf("### Rotating the cluster secret")).split("\n## ", 2)[0];
-        String commands = ManualStep.in(section).stream()
-                .map(step -> step.commands() + "kubectl get secret kadmos-peer -o jsonpath='{.data}'; echo\n")
+        return ManualStep.in(page.split("# " + heading + "\n", 2)[1].split("\n##", 2)[0]).stream()
+                .map(ManualStep::commands).toList();
+    }
+
+    /** Abandons one rotation of the secret, completes two with the commands of the README, and returns the keyring. */
+    private static Map<String, String> rotate(HelmRelease release) throws Exception {
+        List<String> steps = stepsOf("Rotating the cluster secret");
+        plane.runScript(release.program(), release.namespace(), steps.get(0) + steps.get(1)).succeeded();
+        String commands = steps.stream()
+                .map(step -> step + "kubectl get secret kadmos-peer -o jsonpath='{.data}'; echo\n")
                 .collect(Collectors.joining());
         for (int rotation = 0; rotation < 2; rotation++) {
             Map<String, String> before = release.secret("kadmos-peer");
