@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 import io.kadmos.http.RunningGateway;
-import io.kadmos.testing.ManualStep;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ReleasedFiles;
 import io.kadmos.testing.Tool;
@@ -298,28 +297,29 @@ final class ControlPlaneIT {
     }
 
     private static void backsUpAndRestores(HelmRelease release, Client client, Path directory) throws Exception {
-        client.run("admin", "put", "colour", "red").succeeded();
         assertThat(client.run("backup", "get", "colour").status()).isOne();
-        for (String job : List.of("first", "second")) {
-            release.kubectl("create", "job", job, "--from=cronjob/kadmos-backup");
-            assertThat(release.awaitJob(job)).contains("Wrote 1 keys");
-        }
-        String[] kept = names(kubelet.claim(release.namespace(), "kadmos-backup"));
-        assertThat(kept).hasSize(1);
-        assertThat(names(directory.resolve("kadmos-backups"))).hasSize(2).contains(kept);
+        List<String> restore = HelmRelease.stepsOf("Restoring a backup");
+        for (String colour : List.of("blue", "red")) {
+            client.run("admin", "put", "colour", colour).succeeded();
+            runJobs(release, directory, HelmRelease.stepsOf("Backups").getLast());
+            String[] kept = names(kubelet.claim(release.namespace(), "kadmos-backup"));
+            assertThat(kept).hasSize(1).isSubsetOf(names(directory.resolve("kadmos-backups")));
 
-        client.run("admin", "delete", "colour").succeeded();
-        String job = directory.resolve("job.yaml").toString();
-        Files.writeString(Path.of(job),
-                release.kubectl("get", "configmap", "kadmos-restore", "-o", "jsonpath={.data.job\\.yaml}"));
-        release.kubectl("create", "-f", job);
-        assertThat(release.awaitJob("kadmos-restore")).contains(kept);
-        release.kubectl("delete", "job", "kadmos-restore");
-        Files.writeString(Path.of(job), release.kubectl("set", "env", "--local", "-f", job, "-o", "yaml",
-                "FILE=" + kept[0], "OPTIONS=--tokens --policies"));
-        release.kubectl("create", "-f", job);
-        assertThat(release.awaitJob("kadmos-restore")).contains("Restored 1 keys", "the backup has no stored tokens");
-        assertThat(client.run("admin", "get", "colour").output()).isEqualTo("red");
+            client.run("admin", "delete", "colour").succeeded();
+            runJobs(release, directory, restore.get(0));
+            assertThat(kubelet.log(release.namespace(), "kadmos-restore")).contains(kept);
+            runJobs(release, directory, restore.get(1).replaceFirst("FILE=\\S+", "FILE=" + kept[0]) + restore.get(2));
+            assertThat(kubelet.log(release.namespace(), "kadmos-restore")).contains("Restored 1 keys",
+                    "the backup has no stored tokens");
+            assertThat(client.run("admin", "get", "colour").output()).isEqualTo(colour);
+        }
+        assertThat(names(directory.resolve("kadmos-backups"))).hasSize(2);
+    }
+
+    /** Runs commands of the README, but does not wait a day for a Job. */
+    private static void runJobs(HelmRelease release, Path directory, String commands) throws Exception {
+        plane.runScript(release.program(), release.namespace(),
+                "cd '" + directory + "'\n" + commands.replace("--timeout=24h", "--timeout=10m")).succeeded();
     }
 
     /** The command line, with the files that {@link #settings} has written. */
@@ -373,15 +373,9 @@ final class ControlPlaneIT {
         }
     }
 
-    private static List<String> stepsOf(String heading) throws IOException {
-        String page = Files.readString(Path.of("charts/kadmos/README.md"));
-        return ManualStep.in(page.split("# " + heading + "\n", 2)[1].split("\n##", 2)[0]).stream()
-                .map(ManualStep::commands).toList();
-    }
-
     /** Abandons one rotation of the secret, completes two with the commands of the README, and returns the keyring. */
     private static Map<String, String> rotate(HelmRelease release) throws Exception {
-        List<String> steps = stepsOf("Rotating the cluster secret");
+        List<String> steps = HelmRelease.stepsOf("Rotating the cluster secret");
         plane.runScript(release.program(), release.namespace(), steps.get(0) + steps.get(1)).succeeded();
         String commands = steps.stream()
                 .map(step -> step + "kubectl get secret kadmos-peer -o jsonpath='{.data}'; echo\n")

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.JsonNode;
 
+import io.kadmos.testing.ManualStep;
 import io.kadmos.testing.Tool;
 
 /**
@@ -74,15 +77,6 @@ record HelmRelease(ControlPlane plane, KubeletDouble kubelet, String program, St
         });
     }
 
-    /** Waits for a Job that must succeed, and returns its log. */
-    String awaitJob(String name) throws IOException, InterruptedException {
-        String job = "/apis/batch/v1/namespaces/" + namespace + "/jobs/" + name;
-        until("the Job " + name, () -> plane.get(job).path("status").has("succeeded")
-                || plane.get(job).path("status").has("failed"));
-        assertThat(plane.get(job).at("/status/failed").asInt(0)).as(kubelet.log(namespace, name)).isZero();
-        return kubelet.log(namespace, name);
-    }
-
     void until(String what, Callable<Boolean> condition) {
         await(what).atMost(ControlPlane.TIMEOUT).failFast(kubelet::requireRunning).until(condition);
     }
@@ -103,5 +97,12 @@ record HelmRelease(ControlPlane plane, KubeletDouble kubelet, String program, St
 
     String path(String resource) {
         return "/api/v1/namespaces/" + namespace + "/" + resource;
+    }
+
+    /** The commands in a section of the chart's README. */
+    static List<String> stepsOf(String heading) throws IOException {
+        String page = Files.readString(Path.of("charts/kadmos/README.md"));
+        return ManualStep.in(page.split("# " + heading + "\n", 2)[1].split("\n##", 2)[0]).stream()
+                .map(ManualStep::commands).toList();
     }
 }
