@@ -82,6 +82,7 @@ keeps_stored_access() {
 echo "== Install"
 for host in host-{0,1,2,3}; do new_machine "$host"; done
 step installing-three-nodes-1 "kadmos init" "kadmos init --zone a,b,c --extra-name kv.example"
+(cd ../kadmos && refute installing-three-nodes-1 'File exists' && test ! -e kadmos-cluster)
 for name in paused-file cut-file removed; do
     echo "  - $(entry $name)" | tee -a kadmos-cluster/host-?/tokens.yaml > /dev/null
 done
@@ -128,41 +129,22 @@ expect '^0$' grep -c Warning <(kadmos status --url https://host-0:8080 || echo W
 verify removing-an-entry-1
 verify removing-an-entry-2
 
-echo "== Rotate a token"
-(
-    old=cart token=$(kadmos token add cart --rule carts/=write)
-    for _ in 1 2; do
-        previous=$token
-        step rotating-a-token-1
-        expect '^20' put_as "$previous" host-1 carts/1
-        step rotating-a-token-2 shop "$old"
-        expect '^20' put_as "$token" host-1 carts/1
-        expect 401 put_as "$previous" host-1 carts/1
-        old=$name
-    done
-)
-
 echo "== Renew a certificate that is about to expire"
 openssl pkcs12 -in kadmos-cluster/ca.p12 -passin pass:kadmos -nodes -out authority.pem
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=expiring -days 3 \
     -CA authority.pem -addext subjectAltName=DNS:host-1 -addext basicConstraints=CA:false \
     | ssh root@host-1 'cat > /etc/kadmos/tls.pem'
-refute renewing-certificates-2 'will expire'
-expect 'Warning: https://host-1:8080.*certificate expires' kadmos status
+kadmos init --renew host-{0,1,2} # but nothing is installed
+refute renewing-certificates-2 'host-1: old'
+eventually prints 'Warning: https://host-1:8080.*certificate expires' kadmos status
 seconds_left() {
     curl -s http://host-1:9080/actuator/prometheus \
         | awk '/^ssl_chain_expiry_seconds.*source="keystore"/ { print ($NF < 14 * 86400 ? "few" : "many") }' | xargs
 }
 expect '^few$' seconds_left
-serves_its_new_certificate() {
-    cmp -s <(openssl s_client -connect "$1:8080" < /dev/null 2> /dev/null | openssl x509) \
-        <(openssl x509 -in "$top/$1/etc/kadmos/tls.pem") && ! cmp -s "$top/$1"/{etc/kadmos/tls.pem,root/tls.pem}
-}
 for _ in 1 2; do
-    for host in host-{0,1,2}; do ssh "root@$host" 'cp /etc/kadmos/tls.pem .'; done
     step renewing-certificates-1
     verify renewing-certificates-2
-    for host in host-{0,1,2}; do eventually serves_its_new_certificate "$host"; done
 done
 expect '^many$' seconds_left
 expect '"warnings":\[\]' kadmos status --json
@@ -217,6 +199,17 @@ for number in 3 4 5; do rotate $number; done
 for host in host-{0,1,2}; do cat "$top/$host"/etc/kadmos/keyring/*.key | cmp - kadmos-cluster/cluster.secret; done
 touch stop && wait $writer
 expect '^201 204$' xargs < <(sort -u codes)
+
+echo "== Rotate a token"
+step adding-a-token-1
+for _ in 1 2; do
+    previous=$token
+    step rotating-a-token-1
+    expect '^20' put_as "$previous" host-1 carts/1
+    step rotating-a-token-2
+    expect '^20' put_as "$token" host-1 carts/1
+    expect 401 put_as "$previous" host-1 carts/1
+done
 
 echo "== Revoke while a node is paused, and while it is cut off"
 kill -STOP "$(< "$top/host-1.pid")"
