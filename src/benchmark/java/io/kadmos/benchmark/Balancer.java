@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An HAProxy with TLS in front of a secured Kadmos cluster, with one port for each way to choose a node. */
+/**
+ * An HAProxy with TLS in front of a secured Kadmos cluster, with one port for each way to choose a node. It keeps its
+ * connections to the nodes between rounds, because their handshakes would hide the effect of the routing.
+ */
 final class Balancer implements AutoCloseable {
 
     private final List<Integer> ports = Nodes.freePorts(Routing.values().length + 1);
@@ -15,9 +18,8 @@ final class Balancer implements AutoCloseable {
     /** How the proxy chooses the node for a request. */
     enum Routing {
 
-        ROUND_ROBIN("default_backend in-turn"),
-        HASHED("default_backend hashed"),
-        WRITES_HASHED("use_backend in-turn if METH_GET\ndefault_backend hashed");
+        ROUND_ROBIN("default_backend in-turn"), HASHED("default_backend hashed"), WRITES_HASHED(
+                "use_backend in-turn if METH_GET\ndefault_backend hashed");
 
         private final String rules;
 
@@ -37,6 +39,8 @@ final class Balancer implements AutoCloseable {
                 ssl-load-extra-del-ext
                 defaults
                 mode http
+                http-reuse always
+                default-server pool-purge-delay 1h
                 timeout connect 5s
                 timeout client 30s
                 timeout server 30s

@@ -127,8 +127,17 @@ final class Load {
 
     /** Runs one workload for the given duration. */
     Outcome run(Work work, Duration span) throws InterruptedException {
+        return run(work, Duration.ZERO, () -> {}, span);
+    }
+
+    /** Runs a workload after a lead-in on the same connections, which is not counted. Calls back between both. */
+    Outcome run(Work work, Duration leadIn, Runnable afterLeadIn, Duration span) throws InterruptedException {
         List<Session> sessions = sideBySide(options.connections(),
                 client -> () -> new Session(work, client, ports, options));
+        Tally uncounted = newTally();
+        sideBySide(options.connections(),
+                client -> () -> send(sessions.get(client), client, System.nanoTime(), leadIn, uncounted));
+        afterLeadIn.run();
         long startNanos = System.nanoTime(); // start the schedule after the clients have connected
         Tally tally = newTally();
         List<Long> responded = sideBySide(options.connections(),
@@ -171,20 +180,24 @@ final class Load {
 
     /** Runs one client and returns its number of correct responses. */
     private long run(Session session, int client, long startNanos, Duration span, Tally tally) throws IOException {
+        try (session) {
+            return send(session, client, startNanos, span, tally);
+        }
+    }
+
+    private long send(Session session, int client, long startNanos, Duration span, Tally tally) throws IOException {
         SplittableRandom random = new SplittableRandom(startNanos + client); // different keys in each round
         long responded = 0;
         long endNanos = startNanos + span.toNanos();
-        try (session) {
-            long dueNanos = due(startNanos, client, 0);
-            for (long request = 1; dueNanos < endNanos && !isStopped; request++) {
-                if (isAnswered(session, random, dueNanos, tally)) {
-                    tally.gaps().get(client % ports.size()).responded();
-                    responded++;
-                } else {
-                    LockSupport.parkNanos(Math.min(retryAfter.toNanos(), endNanos - System.nanoTime()));
-                }
-                dueNanos = due(startNanos, client, request);
+        long dueNanos = due(startNanos, client, 0);
+        for (long request = 1; dueNanos < endNanos && !isStopped; request++) {
+            if (isAnswered(session, random, dueNanos, tally)) {
+                tally.gaps().get(client % ports.size()).responded();
+                responded++;
+            } else {
+                LockSupport.parkNanos(Math.min(retryAfter.toNanos(), endNanos - System.nanoTime()));
             }
+            dueNanos = due(startNanos, client, request);
         }
         return responded;
     }

@@ -33,6 +33,7 @@ public final class LoadBenchmark {
     /** Workloads alternate in short turns, because the JIT recompiles for a workload that it first sees late. */
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
     private static final long TURNS_PER_MINUTE = Duration.ofMinutes(1).dividedBy(WARM_UP_TURN);
+    private static final Duration LEAD_IN = Duration.ofSeconds(2);
     private static final int JIT_PERCENT_WHEN_WARM = 5;
     /** Enough for the client and for etcd's caches. */
     private static final int WARM_UP_SECONDS_WITHOUT_JIT = 20;
@@ -54,6 +55,13 @@ public final class LoadBenchmark {
             CpuTime before = CpuTime.of(pids);
             Outcome outcome = load.run(work, span);
             return new Measured(outcome, CpuTime.of(pids).since(before));
+        }
+
+        /** Leaves out the TLS handshakes of the clients, and those that a proxy makes for their first requests. */
+        static Measured afterLeadIn(Load load, Work work, Duration span, List<Long> pids) throws InterruptedException {
+            List<CpuTime> before = new ArrayList<>();
+            Outcome outcome = load.run(work, LEAD_IN, () -> before.add(CpuTime.of(pids)), span);
+            return new Measured(outcome, CpuTime.of(pids).since(before.getFirst()));
         }
 
         long requests() {
@@ -165,7 +173,7 @@ public final class LoadBenchmark {
 
         /** Measures a round and prints it, so that a long run shows any drift. */
         void measure(Work work, Duration span) throws IOException, InterruptedException {
-            Measured measured = Measured.of(load, work, span, nodes.pids());
+            Measured measured = Measured.afterLeadIn(load, work, span, nodes.pids());
             rounds.computeIfAbsent(work, _ -> new ArrayList<>()).add(measured);
             System.out.println(options.name() + " " + row(work, List.of(measured)) + " " + nodes.footprint()
                     + "; no client had fewer than " + measured.outcome().fewest());
@@ -212,7 +220,7 @@ public final class LoadBenchmark {
                 for (int round = 0; round < options.rounds(); round++) {
                     for (Balancer.Routing routing : Balancer.Routing.values()) {
                         Load routed = new Load(List.of(balancer.port(routing)), options);
-                        Measured one = Measured.of(routed, work, span, nodes.pids());
+                        Measured one = Measured.afterLeadIn(routed, work, span, nodes.pids());
                         measured.computeIfAbsent(routing, _ -> new ArrayList<>()).add(one);
                         System.out.println(routing + " " + row(work, List.of(one)));
                     }
