@@ -33,8 +33,8 @@ class CapacityTest {
 
     /** The writes of the most popular keys limit this capacity. */
     @Test
-    void thirtyNodesKeepOverAQuarterOfTheirCapacityWithZipfianKeys() {
-        assertThat(capacity(Capacity.OF_30, Popularity.ZIPFIAN, 50)).isGreaterThan(0.28 * Capacity.OF_30.rate);
+    void thirtyNodesKeepOverAThirdOfTheirCapacityWithZipfianKeys() {
+        assertThat(capacity(Capacity.OF_30, Popularity.ZIPFIAN, 50)).isGreaterThan(0.35 * Capacity.OF_30.rate);
     }
 
     private static double capacity(Capacity published, Popularity keys, double firstRate) {
