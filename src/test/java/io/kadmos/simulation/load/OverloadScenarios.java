@@ -1,6 +1,7 @@
 package io.kadmos.simulation.load;
 
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
@@ -16,8 +17,10 @@ public final class OverloadScenarios {
     /** The time after a disturbance by which 99% of the requests must succeed again. */
     private static final int RECOVERY_SECONDS = 15;
     private static final double USUAL_SHARE = 0.6;
-    /** At the usual share, 20 nodes recover from a sudden start even without a limit on retransmissions. */
+    /** At the usual share, a sudden start delays too few responses to test the limit on retransmissions. */
     private static final double HIGH_SHARE = 0.75;
+    /** The budget of protocol.md W9, on a network that loses nothing. */
+    private static final double MAX_RETRANSMISSIONS_PER_CALL = 0.1;
     private static final double SHARE_IN_OVERLOAD = 0.7;
     /** The default of {@code kadmos.http.max-in-flight}. */
     private static final int DEFAULT_MAX_IN_FLIGHT = 1_024;
@@ -29,7 +32,13 @@ public final class OverloadScenarios {
     public static Ending suddenStart(long seed) {
         return ending(() -> {
             LoadedCluster nodes = Capacity.OF_20.boot(seed);
+            Map<Class<?>, Integer> events = new HashMap<>();
+            nodes.cluster().nodes().onEvent(event -> events.merge(event.getClass(), 1, Integer::sum));
             disturb(nodes, Capacity.OF_20, HIGH_SHARE, Disturbance.SUDDEN_START);
+            double repeated = (double) events.getOrDefault(NodeEvent.Retransmitted.class, 0)
+                    / events.get(NodeEvent.CallEnded.class);
+            System.out.printf("%.2f retransmissions per call%n", repeated);
+            nodes.require(repeated <= MAX_RETRANSMISSIONS_PER_CALL, repeated + " retransmissions per call");
             nodes.finish();
         });
     }
