@@ -15,11 +15,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,7 +49,7 @@ final class LoadBalancersIT {
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     enum Kind {
-        HAPROXY, NGINX
+        HAPROXY, HAPROXY_BY_KEY, NGINX
     }
 
     private record Balancer(String url, Runnable stop) implements AutoCloseable {
@@ -67,7 +71,7 @@ final class LoadBalancersIT {
     void aWriteReachesAnotherNodeUnchangedWhenItsNodeIsDown(Kind kind) throws Exception {
         String value = "larger than a proxy's buffer ".repeat(2_000);
         try (Balancer balancer = start(kind, FreePorts.draw(), nodePort, nodePort)) {
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < 12; i++) {
                 String path = "/kv/" + kind + "//100%25/" + i;
                 assertThat(put(balancer.url() + path, value)).isEqualTo(201);
                 assertThat(node.get(path).body()).isEqualTo(value);
@@ -111,6 +115,29 @@ final class LoadBalancersIT {
         }
     }
 
+    @Test
+    void routingByKeyPinsOnlyThePutsOfOneKey() throws Exception {
+        Set<String> used = ConcurrentHashMap.newKeySet();
+        try (FaultyProxy first = new FaultyProxy(nodePort);
+                FaultyProxy second = new FaultyProxy(nodePort);
+                Balancer balancer = start(Kind.HAPROXY_BY_KEY, URI.create(first.url()).getPort(),
+                        URI.create(second.url()).getPort())) {
+            List.of(first, second).forEach(upstream -> upstream.use(exchange -> {
+                used.add(upstream.url());
+                exchange.respond(200, "text/plain", "ok");
+            }));
+            for (var each : Map.of("PUT /kv/a?ttl=", 1, "PUT /kv/a", 2, "POST /kv/a?renew=", 2).entrySet()) {
+                String[] request = each.getKey().split(" ", 2);
+                used.clear();
+                for (int i = 0; i < 40; i++) {
+                    http.send(HttpRequest.newBuilder(URI.create(balancer.url() + request[1] + i)).timeout(TIMEOUT)
+                            .method(request[0], BodyPublishers.ofString("x")).build(), BodyHandlers.discarding());
+                }
+                assertThat(used).as(each.getKey()).hasSize(each.getValue());
+            }
+        }
+    }
+
     private Balancer start(Kind kind, int... ports) throws IOException {
         List<String> addresses = IntStream.of(ports).mapToObj(port -> "127.0.0.1:" + port).toList();
         if (kind == Kind.NGINX) {
@@ -121,7 +148,8 @@ final class LoadBalancersIT {
         String configuration = ProxyConfiguration
                 .haproxy(addresses, Collections.nCopies(ports.length, node.port("local.management.port")))
                 .replaceFirst("timeout check .*", "timeout check 1m");
-        Haproxy haproxy = new Haproxy(directory, configuration);
+        Haproxy haproxy = new Haproxy(directory,
+                kind == Kind.HAPROXY ? configuration : ProxyConfiguration.routedByKey(configuration));
         return new Balancer("http://127.0.0.1:" + haproxy.port(), haproxy::close);
     }
 

@@ -43,8 +43,12 @@ final class ProxyConfiguration {
         return configuration.replace("default-server ", "default-server sni req.hdr(host),field(1,:) ");
     }
 
+    static String routedByKey(String haproxy) throws IOException {
+        return haproxy.replaceFirst("balance .*", Matcher.quoteReplacement(blocks("haproxy").getLast()));
+    }
+
     private static String tlsLines(String proxy, Path certificate, Path ca) throws IOException {
-        return blocks(proxy).getLast().replace("/etc/" + proxy + "/proxy.pem", certificate.toString())
+        return blocks(proxy).get(1).replace("/etc/" + proxy + "/proxy.pem", certificate.toString())
                 .replace("/etc/" + proxy + "/ca.crt", ca.toString());
     }
 
@@ -60,7 +64,8 @@ final class ProxyConfiguration {
 
     private static List<String> blocks(String proxy) throws IOException {
         List<String> blocks = ManualPage.blocks(Files.readString(Path.of("docs/reference/proxies.md")), proxy);
-        assertThat(blocks).as("the configuration of %s, and its lines for TLS", proxy).hasSize(2);
+        assertThat(blocks).as("the configuration of %s, and its options", proxy)
+                .hasSize(proxy.equals("haproxy") ? 3 : 2);
         return blocks;
     }
 }
