@@ -122,6 +122,7 @@ public final class FakeNetwork extends FakeLoop {
 
         private Wire(Endpoint here) {
             this.here = here;
+            this.batchDestination = here;
         }
 
         /** Starts or stops dropping all datagrams in both directions. */
