@@ -19,8 +19,8 @@ public final class OverloadScenarios {
     private static final double USUAL_SHARE = 0.6;
     /** At the usual share, a sudden start delays too few responses to test the limit on retransmissions. */
     private static final double HIGH_SHARE = 0.75;
-    /** The budget of protocol.md W9, on a network that loses nothing. */
-    private static final double MAX_RETRANSMISSIONS_PER_CALL = 0.1;
+    /** A sudden start causes about 0.04 with the budget of protocol.md W9, and 0.07 or more without it. */
+    private static final double MAX_RETRANSMISSIONS_PER_CALL = 0.06;
     private static final double SHARE_IN_OVERLOAD = 0.7;
     /** The default of {@code kadmos.http.max-in-flight}. */
     private static final int DEFAULT_MAX_IN_FLIGHT = 1_024;
@@ -36,7 +36,7 @@ public final class OverloadScenarios {
             nodes.cluster().nodes().onEvent(event -> events.merge(event.getClass(), 1, Integer::sum));
             disturb(nodes, Capacity.OF_20, HIGH_SHARE, Disturbance.SUDDEN_START);
             double repeated = (double) events.getOrDefault(NodeEvent.Retransmitted.class, 0)
-                    / events.get(NodeEvent.CallEnded.class);
+                    / events.getOrDefault(NodeEvent.CallEnded.class, 0);
             System.out.printf("%.2f retransmissions per call%n", repeated);
             nodes.require(repeated <= MAX_RETRANSMISSIONS_PER_CALL, repeated + " retransmissions per call");
             nodes.finish();
