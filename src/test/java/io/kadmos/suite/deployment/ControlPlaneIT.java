@@ -320,6 +320,7 @@ final class ControlPlaneIT {
     private static void runJobs(HelmRelease release, Path directory, String commands) throws Exception {
         plane.runScript(release.program(), release.namespace(),
                 "cd '" + directory + "'\n" + commands.replace("--timeout=24h", "--timeout=10m")).succeeded();
+        assertThat(kubelet.logOfFailedPod(release.namespace())).isEmpty();
     }
 
     /** The command line, with the files that {@link #settings} has written. */

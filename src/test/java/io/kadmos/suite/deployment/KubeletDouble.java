@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -42,6 +43,8 @@ final class KubeletDouble implements AutoCloseable {
     private final Map<String, String> serviceAddresses = new ConcurrentHashMap<>();
     /** By namespace and Job, of its latest pod. */
     private final Map<String, String> logs = new ConcurrentHashMap<>();
+    /** By namespace, of the latest pod of a Job that has failed. */
+    private final Map<String, String> failureLogs = new ConcurrentHashMap<>();
 
     KubeletDouble(ControlPlane plane, Path directory) throws IOException {
         this.plane = plane;
@@ -71,6 +74,11 @@ final class KubeletDouble implements AutoCloseable {
 
     String log(String namespace, String job) {
         return logs.getOrDefault(namespace + "/" + job, "");
+    }
+
+    /** Also reports a pod whose Job has succeeded in a later attempt, or has been deleted. */
+    Optional<String> logOfFailedPod(String namespace) {
+        return Optional.ofNullable(failureLogs.get(namespace));
     }
 
     Path claim(String namespace, String name) throws IOException {
@@ -137,6 +145,9 @@ final class KubeletDouble implements AutoCloseable {
             }
         }
         logs.put(namespace(pod) + "/" + pod.at("/metadata/ownerReferences/0/name").asString(), log.toString());
+        if (!hasSucceeded) {
+            failureLogs.put(namespace(pod), log.toString());
+        }
         report(pod, Map.of("phase", hasSucceeded ? "Succeeded" : "Failed"));
     }
 
