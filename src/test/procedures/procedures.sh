@@ -133,10 +133,11 @@ echo "== Renew a certificate that is about to expire"
 openssl pkcs12 -in kadmos-cluster/ca.p12 -passin pass:kadmos -nodes -out authority.pem
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=expiring -days 3 \
     -CA authority.pem -addext subjectAltName=DNS:host-1 -addext basicConstraints=CA:false \
-    | ssh root@host-1 'cat > /etc/kadmos/tls.pem'
+    | tee kadmos-cluster/host-1/tls-2020-01-01.pem | ssh root@host-1 'cat > /etc/kadmos/tls.pem'
+eventually prints 'Warning: https://host-1:8080.*certificate expires' kadmos status
+refute renewing-certificates-2 'host-1: old' # the node serves the last certificate that was issued
 kadmos init --renew host-{0,1,2} # but nothing is installed
 refute renewing-certificates-2 'host-1: old'
-eventually prints 'Warning: https://host-1:8080.*certificate expires' kadmos status
 seconds_left() {
     curl -s http://host-1:9080/actuator/prometheus \
         | awk '/^ssl_chain_expiry_seconds.*source="keystore"/ { print ($NF < 14 * 86400 ? "few" : "many") }' | xargs
