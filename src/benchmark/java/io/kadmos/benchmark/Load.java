@@ -74,6 +74,12 @@ final class Load {
     /** Statistics shared by all clients. Thread-safe. */
     private record Tally(Histogram latencies, Histogram refusals, LongAdder wrong, LongAdder cutOff, List<Gaps> gaps) {
 
+        void addFailuresOf(Tally other) {
+            refusals.add(other.refusals);
+            wrong.add(other.wrong.sum());
+            cutOff.add(other.cutOff.sum());
+        }
+
         Outcome outcome(long startNanos, long fewest) {
             return new Outcome(latencies, refusals, wrong.sum(), cutOff.sum(),
                     Collections.max(gaps.stream().map(Gaps::longest).toList()),
@@ -130,16 +136,17 @@ final class Load {
         return run(work, Duration.ZERO, () -> {}, span);
     }
 
-    /** Runs a workload after a lead-in on the same connections, which is not counted. Calls back between both. */
+    /** Runs a lead-in, the callback and then the workload, on the same connections. Failures count in both parts. */
     Outcome run(Work work, Duration leadIn, Runnable afterLeadIn, Duration span) throws InterruptedException {
         List<Session> sessions = sideBySide(options.connections(),
                 client -> () -> new Session(work, client, ports, options));
-        Tally uncounted = newTally();
+        Tally early = newTally();
         sideBySide(options.connections(),
-                client -> () -> send(sessions.get(client), client, System.nanoTime(), leadIn, uncounted));
+                client -> () -> send(sessions.get(client), client, System.nanoTime(), leadIn, early));
         afterLeadIn.run();
         long startNanos = System.nanoTime(); // start the schedule after the clients have connected
         Tally tally = newTally();
+        tally.addFailuresOf(early);
         List<Long> responded = sideBySide(options.connections(),
                 client -> () -> run(sessions.get(client), client, startNanos, span, tally));
         return tally.outcome(startNanos, Collections.min(responded));
