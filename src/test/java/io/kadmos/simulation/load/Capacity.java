@@ -6,7 +6,7 @@ package io.kadmos.simulation.load;
  */
 enum Capacity {
     OF_3(3, 8, 280, 353), OF_5(5, 8, 260, 328), OF_10(10, 8, 220, 299), OF_20(20, 8, 170, 231), OF_30(30, 9, 130,
-            206), OF_60(60, 9, 70, 111), OF_100(100, 10, 70, 88), OF_250(250, 10, 65, 76);
+            206), OF_60(60, 9, 70, 151), OF_100(100, 10, 70, 88), OF_250(250, 10, 65, 76);
 
     final int nodes;
     /** The rate at which the search begins. */
