@@ -33,7 +33,7 @@ final class ModelMutantsIT {
             service.store.LargeValues#isMissingChunk | 36143 | a client that may write or delete a key can
             service.api.Requester#permission         | 2084  | a write needs its permission until it is committed
             service.policy.Policy$History#maxBytes   | 79    | a history shrinks to its size
-            dht.register.Written#replicas            | 18    | only changes are logged as applied
+            dht.register.Written#hasChanged          | 18    | only changes are logged as applied
             service.policy.TransactionReview#review  | 1     | a value expires only as its writer or the present policy
             platform.MemoryDisk#snapshot             | 252   | a consistent backup has the keys of one moment
             service.value.Lease#isOn                 | 66    | a lease ends with its lock

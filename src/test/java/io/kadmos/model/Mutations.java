@@ -76,8 +76,8 @@ public final class Mutations {
     }
 
     /** A write that changed nothing is logged as applied. */
-    public static int replicas(Written written) {
-        return 1;
+    public static boolean hasChanged(Written written) {
+        return true;
     }
 
     /** Any lease renews or releases any lock. */
