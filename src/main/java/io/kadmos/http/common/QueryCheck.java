@@ -8,7 +8,7 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.value.Lease;
 
-/** Applies the row of a {@link HttpEndpoint} to a query, and words its refusals. */
+/** Applies the row of an {@link HttpEndpoint} to a query, and words its refusals. */
 record QueryCheck(HttpEndpoint endpoint, Query query) {
 
     static final String LEASE_ADVICE = "add {\"key\":\"LOCK\",\"lease\":\"LEASE\"} to the list \"if\" of a"
