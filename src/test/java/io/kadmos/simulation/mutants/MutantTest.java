@@ -60,7 +60,7 @@ class MutantTest {
             "OLDER_TOMBSTONE_HIDDEN", "CHANGED_ROW_HIDDEN", "HIDDEN_REMOVED_EARLY", "UNCONFIRMED_TRUSTED",
             "RANGE_WITHOUT_TOMBSTONES", "SECOND_PASS_SKIPPED", "PROGRESS_RENEWED", "RESTORED_BY_ANY_QUORUM",
             "LOST_ROWS_UNNOTICED", "PUT_JOINS_LATE", "SUCCESSOR_REUSED", "PREDECESSOR_IS_CHOSEN",
-            "COMMIT_KEEPS_VERSION"})
+            "COMMIT_KEEPS_VERSION", "RANGE_WITHOUT_HIDDEN", "STATE_READ_LOCALLY"})
     @Tag("long")
     void isCaughtByEachOfTheFirstSeedsOfItsScript(Mutant mutant) throws Throwable {
         for (long seed = 1; seed <= 3; seed++) {

@@ -95,8 +95,17 @@ public final class TransactionScenarios {
     public static Ending committedAtOneMember(long seed) {
         return run(seed, tale -> {
             tale.script.put(0, "old");
-            int holder = tale.commitAndCrash();
-            tale.script.mayOnlyRead(3 - holder, "new");
+            var _ = tale.begin(TIMEOUT);
+            tale.script.within(TIMEOUT, tale.hasRecord(2, _ -> true));
+            Partition cut = tale.script.cut((from, to) -> from == 0 && to == 2);
+            tale.script.within(Scenario.TIMEOUT, tale.hasCommit(1));
+            tale.script.crash(0);
+            tale.script.heal(cut);
+            if (tale.hasCommit(2).isTrueIn(tale.script)) {
+                throw new DidNotHappenError("only one other member has the commit");
+            }
+            tale.findSecond(1);
+            tale.script.mayOnlyRead(2, "new");
         });
     }
 
@@ -246,19 +255,18 @@ public final class TransactionScenarios {
     /** Runs the transaction until a member other than its gateway has the committed record, and returns that member. */
     private int untilCommitted() {
         var _ = begin(TIMEOUT);
-        Fact atFirst = hasRecord(1, record -> record.body().value().length() > 1);
-        Fact atSecond = hasRecord(2, record -> record.body().value().length() > 1);
+        Fact atFirst = hasCommit(1);
+        Fact atSecond = hasCommit(2);
         script.within(TIMEOUT, new Fact("a member has the commit",
                 _ -> atFirst.isTrueIn(script) || atSecond.isTrueIn(script)));
         return atFirst.isTrueIn(script) ? 1 : 2;
     }
 
     /** Afterwards a client has seen the transaction's write of the second key, and the first is still locked. */
-    private int commitAndCrash() {
+    private void commitAndCrash() {
         int holder = untilCommitted();
         script.crash(0);
         findSecond(holder);
-        return holder;
     }
 
     private void findSecond(int through) {
@@ -267,6 +275,10 @@ public final class TransactionScenarios {
         if (!(outcome instanceof Read(var value) && value.orElseThrow().body().equals(Scenario.body("new")))) {
             throw new DidNotHappenError("a client finds the transaction's value: " + outcome);
         }
+    }
+
+    private Fact hasCommit(int machine) {
+        return hasRecord(machine, record -> record.body().value().length() > 1);
     }
 
     private Fact hasRecord(int machine, Predicate<StoredRecord> matches) {
