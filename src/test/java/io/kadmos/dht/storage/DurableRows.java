@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
@@ -35,6 +36,11 @@ public final class DurableRows {
     /** The disk key of the bootstrap record. */
     public static byte[] nameOfBootstrapRecord() {
         return Layout.metadataKey("formation");
+    }
+
+    /** Decodes a bootstrap record, without its features; empty if it is missing or corrupt. */
+    public static Optional<BootstrapRecord> readBootstrapRecord(byte @Nullable [] value) {
+        return Optional.ofNullable(value).flatMap(Checksum::verify).map(MetadataFormat::readBootstrapRecord);
     }
 
     /** The disk key under which a member stores the disk ID of the bootstrap coordinator that it follows. */

@@ -140,8 +140,20 @@ public final class Releases {
     /** Checks that an upgraded cluster can still be downgraded unless its operator has opted in. */
     public void checkFormats() {
         if (options.has(Fault.TWO_VERSIONS) && !hasOptedIn) {
-            cluster.machines().stream().filter(Releases::hasNewFormat).forEach(machine -> world.findings()
-                    .add("node-" + machine.index() + " has changed its disk format without an opt-in"));
+            cluster.machines().stream().filter(machine -> hasNewFormat(machine) && !hasJoinedSecondCluster(machine))
+                    .forEach(machine -> world.findings()
+                            .add("node-" + machine.index() + " has changed its disk format without an opt-in"));
         }
+    }
+
+    /**
+     * A blank disk that joins the second cluster gets the format of that cluster. The disk is replaced, but only when
+     * the node reports the join, which a hung disk delays.
+     */
+    private boolean hasJoinedSecondCluster(Machine machine) {
+        return options.has(Fault.SECOND_CLUSTER)
+                && DurableRows.readBootstrapRecord(machine.disk().visible().get(BOOTSTRAP_RECORD))
+                        .filter(stored -> !stored.clusterId().equals(cluster.bootstrapRecord().clusterId()))
+                        .isPresent();
     }
 }
