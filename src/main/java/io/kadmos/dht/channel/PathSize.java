@@ -22,7 +22,9 @@ final class PathSize {
 
     /** Two probes of this size leave in one batch. It is above the base size, and below every candidate. */
     private static final int BATCHED_BYTES = 1_300;
-    /** The path loses batches if this many full-size probes arrive in a row, without a batched probe among them. */
+    /** The control probe of a check with a batch. An acknowledgement shows only a size, and may be seconds late. */
+    private static final int CONTROL_AFTER_BATCH_BYTES = CONTROL_BYTES + 1;
+    /** The path loses batches if this many checks in a row arrive with all their probes except the batch. */
     private static final int MAX_SINGLES = 6;
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
@@ -31,6 +33,7 @@ final class PathSize {
     private final BooleanSupplier understandsProbes;
     private final BooleanSupplier sendsBatches;
     private int bytes;
+    /** How many control probes have arrived since the last full-size probe. */
     private int controls;
     private int singles;
     private long pauseNanos = FIRST_PAUSE_NANOS;
@@ -81,7 +84,7 @@ final class PathSize {
         checkDueNanos = nowNanos + intervalNanos;
         // The batch is first, because a full queue drops the last datagrams.
         return sendsBatches.getAsBoolean()
-                ? List.of(BATCHED_BYTES, BATCHED_BYTES, bytes, CONTROL_BYTES)
+                ? List.of(BATCHED_BYTES, BATCHED_BYTES, bytes, CONTROL_AFTER_BATCH_BYTES)
                 : List.of(bytes, CONTROL_BYTES);
     }
 
@@ -92,13 +95,14 @@ final class PathSize {
 
     /** Processes the acknowledgement of a probe. Returns whether the size has changed. */
     boolean acknowledge(int probeBytes) {
-        if (probeBytes == BATCHED_BYTES || !sendsBatches.getAsBoolean()) {
+        if (probeBytes == BATCHED_BYTES) {
             singles = 0;
-        } else if (probeBytes == bytes) {
+        } else if (probeBytes == CONTROL_AFTER_BATCH_BYTES && controls == 0 && isRaised()) {
             singles++;
         }
         int before = bytes;
-        if (probeBytes == CONTROL_BYTES && ++controls >= MAX_CONTROLS) {
+        boolean isControl = probeBytes == CONTROL_BYTES || probeBytes == CONTROL_AFTER_BATCH_BYTES;
+        if (isControl && ++controls >= MAX_CONTROLS) {
             bytes = baseBytes;
             isSearching = false;
             controls = 0;

@@ -115,6 +115,8 @@ public final class FakeNetwork extends FakeLoop {
         private final Link link = links.get();
         private @Nullable Receiver receiver;
         private boolean cut;
+        /** Null unless the endpoint is frozen. */
+        private @Nullable List<Runnable> unread;
         private final List<byte[]> batch = new ArrayList<>();
         private Endpoint batchDestination;
         private boolean sendsBatches;
@@ -130,9 +132,21 @@ public final class FakeNetwork extends FakeLoop {
             cut = silent;
         }
 
+        /** Keeps the arriving datagrams for a while, as the socket of a frozen process does. */
+        void freeze(Duration duration) {
+            List<Runnable> queued = new ArrayList<>();
+            unread = queued;
+            schedule(duration, () -> {
+                unread = null;
+                queued.forEach(Runnable::run);
+            });
+        }
+
         /** Delivers a datagram to this endpoint. */
         public void arrive(Endpoint from, byte[] datagram) {
-            if (receiver != null && !cut) {
+            if (unread != null) {
+                unread.add(() -> arrive(from, datagram));
+            } else if (receiver != null && !cut) {
                 receiver.receive(from, datagram);
             }
         }
