@@ -279,9 +279,12 @@ final class Proposal {
         return lock == null || lock.equals(proposed.header().lock()) || operation.mayRemove(lock);
     }
 
-    /** Whether the record that this round proposes discards a value because a member has no row for the key. */
+    /**
+     * Whether the record that this round proposes discards a value because a member has no row for the key. A blind
+     * write would have replaced the value anyway.
+     */
     boolean discardsValue() {
-        return promises().discardValue(ballot.epoch());
+        return !operation.isBlindWrite() && promises().discardValue(ballot.epoch());
     }
 
     /** Processes a member's response to ACCEPT. */

@@ -46,6 +46,11 @@ public sealed interface RegisterOperation
         return false;
     }
 
+    /** Whether the operation replaces any value without depending on it, as a put or delete without conditions does. */
+    default boolean isBlindWrite() {
+        return false;
+    }
+
     /** How long the key may be corrupt at too many members before the operation fails. */
     default Duration patienceWithCorruption() {
         return FailureDiagnosis.TIME_TO_REPAIR;
