@@ -166,11 +166,12 @@ public final class ClusterService {
     public StopCheck checkStop(String name, Predicate<String> isLeaving) {
         Set<Id> responding = responding(status().nodes().stream()
                 .filter(node -> node.state().serves()).map(Peer::id).toList());
-        List<Peer> nodes = status().nodes();
+        NodeStatus status = status();
+        List<Peer> nodes = status.nodes();
         Peer target = nodes.stream().filter(node -> node.name().equals(name)).findFirst()
                 .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND,
                         "\"node\" must be the name of a node in /cluster/nodes"));
-        return StopCheck.of(target, nodes, configurations(),
+        return StopCheck.of(target, nodes, configurations(), status.replicationFactor(),
                 node -> responding.contains(node.id()) && !isLeaving.test(node.name()));
     }
 }

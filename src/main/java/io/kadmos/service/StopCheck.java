@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.StorageReport;
 
 /**
  * Whether a node can stop without costing any slot its majority; the JSON of {@code GET /cluster/stop-check}. A slot
@@ -24,11 +25,14 @@ import io.kadmos.dht.record.NodeState;
  * down.
  *
  * @param slotsAtRisk the number of slots that have a majority with the node, and none without it
- * @param waitingHelps whether some of those slots have at least three replicas, so that they can spare one later
+ * @param waitingHelps whether some of those slots have or are about to get three replicas, so that they can spare one
+ *     later
  * @param waitingFor the sorted names of the other replicas of those slots that are down or about to stop
  */
 public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean waitingHelps, List<String> waitingFor,
         String detail) {
+
+    private static final int MIN_REPLICAS_TO_SPARE_ONE = 3;
 
     /**
      * Evaluates the stop of {@code target}.
@@ -37,7 +41,7 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
      *     node that may be serving counts before it, so that any doubt makes the stop unsafe
      */
     public static StopCheck of(Peer target, List<Peer> nodes, List<ConfigurationTransition> slots,
-            Predicate<Peer> staying) {
+            int replicationFactor, Predicate<Peer> staying) {
         Map<Id, String> names = new HashMap<>();
         Set<Member> before = new HashSet<>();
         Set<Member> after = new HashSet<>();
@@ -62,13 +66,22 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
                             && hasMajority(each, before) && !hasMajority(each, after))
                     .toList();
             atRisk += lost.isEmpty() ? 0 : 1;
-            waitingHelps |= !lost.isEmpty() && !Configuration.needsAll(slot.current().members());
+            waitingHelps |= !lost.isEmpty() && (!Configuration.needsAll(slot.current().members())
+                    || canSpareOneLater(slot.current(), nodes, replicationFactor));
             lost.stream().flatMap(each -> each.members().stream())
                     .filter(each -> !after.contains(each) && !each.node().equals(target.id()))
                     .forEach(each -> absent.add(names.getOrDefault(each.node(), each.node().hex())));
         }
         return new StopCheck(target.name(), atRisk == 0, atRisk, waitingHelps, List.copyOf(absent),
                 detail(target.name(), atRisk, waitingHelps, absent));
+    }
+
+    /** Whether a slot will grow to three replicas. A full node keeps its slots, but receives no more. */
+    private static boolean canSpareOneLater(Configuration slot, List<Peer> nodes, int replicationFactor) {
+        long candidates = nodes.stream().filter(node -> node.state() == NodeState.ACTIVE)
+                .filter(node -> slot.contains(member(node)) || node.storage().filter(StorageReport::isFull).isEmpty())
+                .count();
+        return Math.min(candidates, replicationFactor) >= MIN_REPLICAS_TO_SPARE_ONE;
     }
 
     private static Member member(Peer node) {

@@ -18,6 +18,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.StorageReport;
 
 /** Checks the stop of node a. Each letter is a node; a capital letter is that node with a disk that it has lost. */
 final class StopCheckTest {
@@ -35,8 +36,11 @@ final class StopCheckTest {
             abc ade,  bcd,  '',      1,       true,          d
             abcde,    b,    '',      0,       false,         ''
             abcde,    b,    c,       1,       true,          bc
-            a,        '',   '',      1,       false,         ''
-            ab,       '',   '',      1,       false,         ''
+            a,        bcde, '',      1,       false,         ''
+            a,        cde,  '',      1,       false,         ''
+            ab,       cde,  '',      1,       false,         ''
+            a,        de,   '',      1,       true,          ''
+            ab,       de,   '',      1,       true,          ''
             abc,      a,    '',      0,       false,         ''
             abc,      ab,   '',      1,       true,          b
             """)
@@ -59,12 +63,31 @@ final class StopCheckTest {
         assertThat(check(replacing, "", "").safe()).isTrue();
     }
 
+    @Test
+    void waitingHelpsOnlyIfASlotWithTwoReplicasCanGetAThird() {
+        var slots = List.of(new ConfigurationTransition(null, configuration(0, "ab")));
+        Peer a = node('a', NodeState.ACTIVE, 1);
+        Peer b = node('b', NodeState.ACTIVE, 0);
+        List<Peer> growing = List.of(a, b, node('c', NodeState.ACTIVE, 1));
+
+        assertThat(StopCheck.of(a, growing, slots, 3, _ -> true).detail()).endsWith("being copied to a new replica");
+        assertThat(StopCheck.of(a, growing, slots, 2, _ -> true).waitingHelps()).isFalse();
+        assertThat(List.of(node('c', NodeState.ACTIVE, 0), node('c', NodeState.DRAINING, 1),
+                node('c', NodeState.GONE, 1)))
+                .noneMatch(third -> StopCheck.of(a, List.of(a, b, third), slots, 3, _ -> true).waitingHelps());
+    }
+
     private static StopCheck check(List<ConfigurationTransition> slots, String down, String leaving) {
-        List<Peer> nodes = "abcde".chars().mapToObj(name -> new Peer(Character.toString(name), member(name).node(),
-                member(name).disk(), Endpoint.of(new byte[]{10, 0, 0, 1}, 7400),
-                down.indexOf(name) < 0 ? NodeState.ACTIVE : NodeState.SUSPECT, Optional.empty(), Instant.EPOCH, 1,
-                "0.3.0", false, Optional.empty())).toList();
-        return StopCheck.of(nodes.getFirst(), nodes, slots, node -> !leaving.contains(node.name()));
+        List<Peer> nodes = "abcde".chars()
+                .mapToObj(name -> node(name, down.indexOf(name) < 0 ? NodeState.ACTIVE : NodeState.SUSPECT, 1))
+                .toList();
+        return StopCheck.of(nodes.getFirst(), nodes, slots, 3, node -> !leaving.contains(node.name()));
+    }
+
+    private static Peer node(int name, NodeState state, long freeBytes) {
+        return new Peer(Character.toString(name), member(name).node(), member(name).disk(),
+                Endpoint.of(new byte[]{10, 0, 0, 1}, 7400), state, Optional.empty(), Instant.EPOCH, 1, "0.3.0", false,
+                Optional.of(new StorageReport(0, 0, freeBytes)));
     }
 
     private static Configuration configuration(int epoch, String members) {
