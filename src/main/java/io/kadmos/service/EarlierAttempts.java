@@ -6,8 +6,12 @@ import org.springframework.stereotype.Component;
 
 import io.kadmos.access.Action;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.WriteSearch;
 import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Outcomes;
 import io.kadmos.service.CopyService.Transfer;
 import io.kadmos.service.api.KeyAudit;
 import io.kadmos.service.api.Requester;
@@ -15,6 +19,8 @@ import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.NodeCalls;
+import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.Results;
 
 /**
@@ -30,10 +36,14 @@ import io.kadmos.service.store.Results;
 public final class EarlierAttempts {
 
     private final KeyOperations store;
+    private final Node node;
+    private final NodeCalls calls;
     private final Results results;
 
-    EarlierAttempts(KeyOperations store, GatewaySettings settings) {
+    EarlierAttempts(KeyOperations store, Node node, NodeCalls calls, GatewaySettings settings) {
         this.store = store;
+        this.node = node;
+        this.calls = calls;
         this.results = new Results(settings.maxValueBytes());
     }
 
@@ -42,9 +52,23 @@ public final class EarlierAttempts {
         return ofLastWrite(Action.PUT, write(requester, key, ClientWrite.Kind.PUT, idempotencyKey));
     }
 
-    /** The success of a request that ends by deleting this key. */
+    /**
+     * The success of a request that ends by deleting this key. The lookup of an outcome stores the key's value again,
+     * which a full disk refuses, so a read first shows whether there is one.
+     */
     public Optional<Written> ofDelete(Requester requester, Key key, Optional<String> idempotencyKey) {
-        return ofLastWrite(Action.DELETE, deleteOf(requester, key, idempotencyKey));
+        return idempotencyKey
+                .filter(given -> requester.principal().allows(Action.DELETE, key) && wasDeleted(requester, key, given))
+                .flatMap(_ -> ofLastWrite(Action.DELETE, deleteOf(requester, key, idempotencyKey)));
+    }
+
+    private boolean wasDeleted(Requester requester, Key key, String idempotencyKey) {
+        OpId op = OperationIds.hash(idempotencyKey, ClientWrite.Kind.DELETE.name(), key);
+        return switch (calls.await(calls.admitted(() -> node.searchWrite(key, op, calls.of(requester))))) {
+            case WriteSearch.Found() -> true;
+            case WriteSearch.Absent() -> false;
+            case WriteSearch.Failed(var reason) -> throw Outcomes.notApplied(reason);
+        };
     }
 
     /** The success of the DELETE of a folder. */

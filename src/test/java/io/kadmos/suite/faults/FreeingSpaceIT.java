@@ -27,6 +27,7 @@ final class FreeingSpaceIT {
 
     private static final List<Freeing> REQUESTS = List.of(new Freeing("plain", "DELETE", "/kv/plain", ""),
             new Freeing("file", "DELETE", "/dav/file", ""), new Freeing("folder/file", "DELETE", "/dav/folder", ""),
+            new Freeing("valued/", "DELETE", "/dav/valued", ""),
             new Freeing("guarded", "DELETE", "/kv/guarded?lockKey=lock&ID=me", ""),
             new Freeing("lock", "UNLOCK", "/kv/lock", "{\"ID\":\"me\"}"),
             new Freeing("lock2", "UNLOCK", "/kv/lock2", ""),
