@@ -114,6 +114,16 @@ final class CliTest {
         assertThat(requests).allMatch(request -> request.getRequestMethod().equals("GET"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void usageSaysWhetherTheDiskLimitsTheCaches(boolean isLimited) throws IOException {
+        Invocation usage = Invocation.of(Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0,
+                "{\"prefixes\":[],\"differingNodes\":[],\"cachesLimitedByDisk\":" + isLimited + "}"))), "usage");
+
+        assertThat(usage.exitCode()).isZero();
+        assertThat(usage.err().contains("the disk limits the caches")).isEqualTo(isLimited);
+    }
+
     @Test
     void aNodeOfTheFirstReleaseHasAStatusButNoStopCheck() throws IOException {
         Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange,

@@ -51,6 +51,10 @@ public final class UsageCommand implements CliAction {
                 .forEach(each -> terminal.report("Warning: " + size(each, "formerCacheBytes") + " under "
                         + Terminal.escape(each.text("prefix")) + " were written while it was a cache, and will still"
                         + " expire; a write or copy drops the cache's expiry, but not a TTL that the writer chose"));
+        if (usage.isTrue("cachesLimitedByDisk")) {
+            terminal.report("Warning: the disk limits the caches: within the last day, entries were evicted for lack of"
+                    + " space before cache-size was reached; add disk space or lower cache-size");
+        }
         if (usage.isTrue("cacheReserveReached")) {
             terminal.report("Warning: a disk has no space left for caches; run kadmos status");
         }

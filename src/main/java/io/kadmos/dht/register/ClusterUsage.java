@@ -12,6 +12,7 @@ import io.kadmos.dht.record.PrefixUsage;
  * @param evictions by prefix, how many values this node has evicted since it started
  * @param differingNodes the names of the live nodes whose policies are not those of this node
  * @param isInReserve whether some live node has no space left for caches
+ * @param isLimitedByDisk whether caches had to shrink within the last day, because a disk was short of space
  */
 public record ClusterUsage(Map<String, PrefixUsage> prefixes, Map<String, Long> evictions,
-        List<String> differingNodes, boolean isInReserve) {}
+        List<String> differingNodes, boolean isInReserve, boolean isLimitedByDisk) {}

@@ -29,8 +29,7 @@ final class UsageController {
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record UsageView(String policiesHash, @Nullable String fileError, List<String> differingNodes,
-            boolean cacheReserveReached,
-            List<PrefixView> prefixes) {}
+            boolean cacheReserveReached, boolean cachesLimitedByDisk, List<PrefixView> prefixes) {}
 
     /**
      * The counts are null until some node has counted the prefix.
@@ -56,7 +55,8 @@ final class UsageController {
         ClusterUsage usage = cluster.usage();
         return new UsageView(HexFormat.of().toHexDigits(inForce.hash()), policies.fileError().orElse(null),
                 usage.differingNodes(),
-                usage.isInReserve() && inForce.all().stream().anyMatch(Policy::isCache), inForce.all().stream()
+                usage.isInReserve() && inForce.all().stream().anyMatch(Policy::isCache), usage.isLimitedByDisk(),
+                inForce.all().stream()
                         .map(each -> PrefixView.of(each, Optional.ofNullable(usage.prefixes().get(each.prefix()))))
                         .toList());
     }

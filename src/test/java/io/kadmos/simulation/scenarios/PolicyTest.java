@@ -2,6 +2,8 @@ package io.kadmos.simulation.scenarios;
 
 import static io.kadmos.simulation.scenarios.PolicyScenarios.CACHE;
 import static io.kadmos.simulation.scenarios.PolicyScenarios.CALL;
+import static io.kadmos.simulation.scenarios.PolicyScenarios.MARKED;
+import static io.kadmos.simulation.scenarios.PolicyScenarios.YEAR;
 import static io.kadmos.simulation.scenarios.PolicyScenarios.fill;
 import static io.kadmos.simulation.scenarios.PolicyScenarios.node;
 import static io.kadmos.simulation.scenarios.PolicyScenarios.put;
@@ -12,6 +14,8 @@ import static io.kadmos.simulation.scenarios.PolicyScenarios.useCache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.register.PrefixRules;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.simulation.SimulationOptions;
@@ -102,12 +107,39 @@ class PolicyTest {
         run(scenario -> {
             useCache(scenario, 1L << 40);
             fill(scenario, 0, 300);
+            assertThat(scenario.reply(node(scenario, 0).usage()).isLimitedByDisk()).isFalse();
             scenario.machine(2).disk().volume().leaveFree(1_000);
             scenario.pass(Duration.ofMillis(400));
             assertThat(scenario.reply(node(scenario, 0).usage()).isInReserve()).isTrue();
             scenario.pass(Duration.ofMinutes(2));
             assertThat(scenario.reply(node(scenario, 0).usage()).isInReserve()).isFalse();
             assertThat(usage(scenario, 0).keys()).isBetween(120L, 210L);
+            assertThat(scenario.reply(node(scenario, 0).usage()).isLimitedByDisk()).isTrue();
+        });
+    }
+
+    @Test
+    void aCacheThatIsReadSurvivesTheChurnOfAnotherOnASmallDisk() {
+        run(scenario -> {
+            PrefixRules rules = new PrefixRules(1, new TreeMap<>(Map.of(CACHE, 1L << 40, "hot/", 1L << 40)), 0.15);
+            IntStream.range(0, 3).forEach(machine -> node(scenario, machine).replacePrefixRules(rules));
+            IntStream.range(0, 30).forEach(hot -> scenario.reply(put(scenario, "hot/" + hot, MARKED, YEAR)));
+            fill(scenario, 0, 300);
+            scenario.machine(2).disk().volume().leaveFree(100_000);
+
+            for (int next = 300; next < 600; next += 10) {
+                for (int hot = 0; hot < 30; hot++) {
+                    ReadOutcome hit = scenario.reply(
+                            node(scenario, hot % 3).getFromCache(Key.of("hot/" + hot), Consistency.LINEARIZABLE, CALL));
+                    assertThat(((Read) hit).value()).as("hot/%d after %d writes", hot, next).isPresent();
+                }
+                fill(scenario, next, next + 10);
+                scenario.pass(Duration.ofSeconds(4));
+            }
+
+            assertThat(usage(scenario, 0).keys()).isBetween(100L, 300L);
+            assertThat(read(scenario, CACHE + 0)).isEmpty();
+            assertThat(read(scenario, CACHE + 599)).isPresent();
         });
     }
 

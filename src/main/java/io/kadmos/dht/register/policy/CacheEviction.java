@@ -2,9 +2,12 @@ package io.kadmos.dht.register.policy;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
@@ -18,14 +21,17 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.replica.ReplicaContext;
+import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.IndexPage;
 
 /**
- * Evicts the least recently used values of one cache (protocol.md P2, P3). A first pass finds how old a value must be,
- * over all slots of this node, and a second pass deletes those of the slots whose nearest live member it is. The target
- * is this node's share of the cache size, so neither repeated passes nor stale reports evict too much. Event loop only.
+ * Keeps one or several caches within a common limit, by evicting their least recently used values (protocol.md P2, P3).
+ * A first pass finds how old a value must be, over all slots of this node, and a second pass deletes those of the slots
+ * whose nearest live member it is. The target is this node's share of the limit, so neither repeated passes nor stale
+ * reports evict too much. Event loop only.
  */
 final class CacheEviction {
 
@@ -36,29 +42,28 @@ final class CacheEviction {
     private static final Duration PAUSE = Duration.ofMillis(500);
     /** After so many passes without an eviction, the members disagree about the oldest values, and any may evict. */
     private static final int IDLE_PASSES = 8;
-    /** Long enough for the space of evicted values to return, so that the delay does not empty the cache. */
-    private static final Duration SHRINK_INTERVAL = Duration.ofSeconds(10);
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
 
-    private final PrefixScan scan;
+    private final ReplicaContext replica;
     private final RegisterClient registers;
+    private final EventLoop loop;
     private final ReadTimes reads;
-    private final long size;
-    private final Runnable evicted;
-    /** Below the size while a disk is short of space. */
-    private long limit;
-    private Duration nextShrink = Duration.ZERO;
+    private final List<String> prefixes;
+    /** Receives the prefix of each evicted value. */
+    private final Consumer<String> evicted;
+    private long limit = Long.MAX_VALUE;
     private boolean isRunning;
     private boolean isPaused;
     private int idlePasses;
 
-    CacheEviction(PrefixScan scan, RegisterClient registers, ReadTimes reads, long size, Runnable evicted) {
-        this.scan = scan;
+    CacheEviction(ReplicaContext replica, RegisterClient registers, ReadTimes reads, List<String> prefixes,
+            Consumer<String> evicted) {
+        this.replica = replica;
         this.registers = registers;
+        this.loop = registers.gateway().loop();
         this.reads = reads;
-        this.size = size;
+        this.prefixes = prefixes;
         this.evicted = evicted;
-        this.limit = size;
     }
 
     /** Deletes nothing more until the next {@link #check}, even if a pass is running. */
@@ -66,25 +71,21 @@ final class CacheEviction {
         isPaused = true;
     }
 
-    /** Starts a pass if the cluster's evictable bytes exceed the limit. */
-    void check(long bytes, boolean needsSpace) {
+    /** Starts a pass if the evictable bytes of these caches in the whole cluster exceed a limit. */
+    void check(long bytes, long limitBytes) {
         isPaused = false;
-        Duration now = scan.loop().uptime();
-        if (now.compareTo(nextShrink) >= 0) {
-            limit = needsSpace ? Math.clamp(bytes - 1, 0, (long) (limit * TARGET)) : size;
-            nextShrink = needsSpace ? now.plus(SHRINK_INTERVAL) : now;
-        }
+        limit = limitBytes;
         if (bytes <= limit) {
             idlePasses = 0;
         } else if (!isRunning) {
             isRunning = true;
-            scan.loop().schedule(PAUSE, () -> new Pass(idlePasses++ >= IDLE_PASSES).start());
+            loop.schedule(PAUSE, () -> new Pass(idlePasses++ >= IDLE_PASSES).start());
         }
     }
 
     private final class Pass {
 
-        private final SlotTable table = scan.replica().table();
+        private final SlotTable table = replica.table();
         private final OpenSlots served = table.open();
         private final AgeHistogram ages = new AgeHistogram();
         private final long target = (long) (limit * TARGET);
@@ -96,18 +97,29 @@ final class CacheEviction {
 
         /** An index that is only partly readable yields too few bytes, so the pass then evicts less, never more. */
         void start() {
-            scan.run(served::contains, (page, next) -> {
-                entries(page).forEach(entry -> ages.add(entry.lastUse, entry.bytes));
+            scan(prefixes.iterator(), (entries, next) -> {
+                entries.forEach(entry -> ages.add(entry.lastUse, entry.bytes));
                 next.run();
-            }, _ -> {
+            }, () -> {
                 ages.keep((long) ((double) target * served.epochs().size() / table.space().count()));
-                scan.run(served::contains, this::evictOldest, _ -> isRunning = false);
+                scan(prefixes.iterator(), this::evictOldest, () -> isRunning = false);
             });
         }
 
-        private void evictOldest(IndexPage page, Runnable next) {
+        /** Passes the entries of the remaining prefixes on, one page at a time. */
+        private void scan(Iterator<String> remaining, BiConsumer<List<CacheEntry>, Runnable> pages, Runnable done) {
+            if (!remaining.hasNext()) {
+                done.run();
+                return;
+            }
+            String prefix = remaining.next();
+            new PrefixScan(replica, loop, prefix).run(served::contains,
+                    (page, next) -> pages.accept(entries(prefix, page), next), _ -> scan(remaining, pages, done));
+        }
+
+        private void evictOldest(List<CacheEntry> entries, Runnable next) {
             List<CacheEntry> oldest = new ArrayList<>();
-            for (CacheEntry entry : entries(page)) {
+            for (CacheEntry entry : entries) {
                 if (ages.select(entry.lastUse, entry.bytes) && (coversAllSlots || isNearestMember(entry.key))) {
                     oldest.add(entry);
                 }
@@ -116,13 +128,13 @@ final class CacheEviction {
         }
 
         /** A value that cannot fit counts as the oldest, so that it does not displace all others first. */
-        private List<CacheEntry> entries(IndexPage page) {
+        private List<CacheEntry> entries(String prefix, IndexPage page) {
             List<CacheEntry> entries = new ArrayList<>();
             for (KeyEntry row : page.rows()) {
                 long bytes = PrefixUsage.of(row.key(), row.summary()).evictableBytes();
                 if (bytes > 0) {
                     Version version = Objects.requireNonNull(row.summary()).header().version();
-                    entries.add(new CacheEntry(row.key(), version, bytes,
+                    entries.add(new CacheEntry(prefix, row.key(), version, bytes,
                             bytes > target ? 0 : reads.lastUse(row.key(), version)));
                 }
             }
@@ -137,12 +149,12 @@ final class CacheEviction {
         }
     }
 
-    private record CacheEntry(Key key, Version version, long bytes, long lastUse) {}
+    private record CacheEntry(String prefix, Key key, Version version, long bytes, long lastUse) {}
 
     /** A failed delete is left to the next pass. A failed condition may mean that this replica is stale. */
     private void evict(CacheEntry entry, Runnable done) {
         if (isPaused) {
-            scan.loop().execute(done);
+            loop.execute(done);
             return;
         }
         Mutation delete = new Mutation(OpId.once(registers.gateway().random().nextLong()), unchanged(entry.version),
@@ -150,7 +162,7 @@ final class CacheEviction {
         registers.write(entry.key, delete, CALL, outcome -> {
             if (outcome instanceof Written) {
                 idlePasses = 0;
-                evicted.run();
+                evicted.accept(entry.prefix);
             }
             if (outcome instanceof PreconditionFailed) {
                 registers.repair(entry.key, CALL, _ -> done.run());

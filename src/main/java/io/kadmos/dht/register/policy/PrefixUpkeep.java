@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +47,9 @@ public final class PrefixUpkeep {
     private final Map<String, CacheEviction> caches = new TreeMap<>();
     private final Map<String, Long> evictions = new TreeMap<>();
     private PrefixRules rules = PrefixRules.NONE;
+    /** Evicts from all caches together while a disk is short of space. */
+    private CacheEviction allCaches;
+    private DiskLimit diskLimit = new DiskLimit();
     private @Nullable OpenSlots summed;
     private Duration nextScan = Duration.ZERO;
     private boolean isTicking;
@@ -60,6 +63,7 @@ public final class PrefixUpkeep {
         this.storage = storage;
         this.reports = new UsageReports(peers, registers.gateway(), this::report);
         this.reads = new ReadTimes(registers.gateway(), readCells);
+        this.allCaches = evictionOf(List.of());
     }
 
     /** Registers the handlers. */
@@ -75,10 +79,12 @@ public final class PrefixUpkeep {
         caches.clear();
         next.cacheSizes().forEach((prefix, size) -> {
             if (size > 0) {
-                caches.put(prefix, new CacheEviction(new PrefixScan(replica, loop, prefix), registers, reads, size,
-                        () -> evictions.merge(prefix, 1L, Long::sum)));
+                caches.put(prefix, evictionOf(List.of(prefix)));
             }
         });
+        allCaches.pause();
+        allCaches = evictionOf(List.copyOf(caches.keySet()));
+        diskLimit = new DiskLimit();
         counters.keySet().retainAll(next.cacheSizes().keySet());
         evictions.keySet().retainAll(caches.keySet());
         summed = null;
@@ -87,6 +93,10 @@ public final class PrefixUpkeep {
             isTicking = true;
             tick();
         }
+    }
+
+    private CacheEviction evictionOf(List<String> prefixes) {
+        return new CacheEviction(replica, registers, reads, prefixes, prefix -> evictions.merge(prefix, 1L, Long::sum));
     }
 
     /** A client has read a cache entry through this node. */
@@ -100,7 +110,7 @@ public final class PrefixUpkeep {
             reports.updatePeers();
         }
         return new ClusterUsage(totals(), Map.copyOf(evictions), reports.differingFrom(rules.hash()),
-                reports.any(UsageReport::isInReserve));
+                reports.any(UsageReport::isInReserve), diskLimit.wasExceededRecently(loop.uptime()));
     }
 
     private void tick() {
@@ -109,11 +119,26 @@ public final class PrefixUpkeep {
         reads.flush();
         reports.send();
         Map<String, PrefixUsage> totals = reports.allHave(rules.hash()) ? totals() : Map.of();
-        boolean needsSpace = reports.any(UsageReport::needsEviction);
-        caches.forEach((prefix, cache) -> Optional.ofNullable(totals.get(prefix))
-                .ifPresentOrElse(total -> cache.check(total.evictableBytes(), needsSpace), cache::pause));
+        if (totals.isEmpty()) {
+            caches.values().forEach(CacheEviction::pause);
+            allCaches.pause();
+        } else {
+            evict(totals);
+        }
     }
 
+    /** Keeps each cache within its size, and all caches together within the disks. */
+    private void evict(Map<String, PrefixUsage> totals) {
+        long allBytes = 0;
+        for (Map.Entry<String, CacheEviction> cache : caches.entrySet()) {
+            long bytes = Objects.requireNonNull(totals.get(cache.getKey())).evictableBytes();
+            cache.getValue().check(bytes, Objects.requireNonNull(rules.cacheSizes().get(cache.getKey())));
+            allBytes += bytes;
+        }
+        allCaches.check(allBytes, diskLimit.update(allBytes, reports.any(UsageReport::needsEviction), loop.uptime()));
+    }
+
+    /** The usage of every prefix; empty until some node has counted its rows. */
     private Map<String, PrefixUsage> totals() {
         Map<String, PrefixUsage> totals = new TreeMap<>();
         UsageReport mine = report();
