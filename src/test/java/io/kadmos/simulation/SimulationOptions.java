@@ -43,8 +43,8 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
 
     public SimulationOptions {
         faults = Collections.unmodifiableSet(new TreeSet<>(faults));
-        if (copies < 1 || copies > machines) {
-            throw new IllegalArgumentException(copies + " copies on " + machines + " machines");
+        if (copies < 1 || copies > machines + spares) {
+            throw new IllegalArgumentException(copies + " copies on " + (machines + spares) + " machines");
         }
     }
 

@@ -118,8 +118,15 @@ final class Liveness {
         }
     }
 
-    /** Pings a contact immediately and reports whether it responded within one ping interval. */
+    /**
+     * Pings a contact immediately and reports whether it responded within one ping interval. A node that is gone counts
+     * as silent, because a ping would claim a new node at its address (protocol.md W19).
+     */
     void ping(Contact contact, Consumer<Boolean> responded) {
+        if (book.peer(contact.id()).filter(peer -> peer.state() == NodeState.GONE).isPresent()) {
+            responded.accept(false);
+            return;
+        }
         Request ping = new Request.Ping(context.loop().wallTime().toEpochMilli());
         context.caller().call(contact, ping, Call.within(settings.pingInterval()),
                 result -> responded.accept(recordPingResult(contact, result)));

@@ -13,9 +13,9 @@ import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.message.Request;
 
 /**
- * Detects that this node has bootstrapped by mistake: it is alone in its cluster, while the nodes of another cluster
- * take it for their member (protocol.md W19). Such a node claims it with every request other than a handshake, because
- * those are encrypted for one node ID. Event loop only.
+ * Detects that this node has bootstrapped by mistake: its cluster has never had another member, while the nodes of
+ * another cluster take it for their member (protocol.md W19). Such a node claims it with every ping, because a ping is
+ * encrypted for one node ID, and is never sent to a node that has left after a drain. Event loop only.
  */
 final class MemberClaims {
 
@@ -27,7 +27,7 @@ final class MemberClaims {
 
     private final AddressBook book;
     private final MembershipContext context;
-    /** The uptime of the latest request of each node. The order has no effect. */
+    /** The uptime of the latest ping of each node. The order has no effect. */
     private final Map<Claimant, Duration> claims = new HashMap<>();
 
     private record Claimant(Id node, Id cluster) {}
@@ -41,7 +41,8 @@ final class MemberClaims {
     boolean add(Id node, Id cluster) {
         boolean wereConclusive = areConclusive();
         Claimant claimant = new Claimant(node, cluster);
-        if (isOnlyMember() && (claims.size() < MAX_CLAIMS || claims.containsKey(claimant))) {
+        if (isOnlyMember() && !context.hasHadOtherMembers().getAsBoolean()
+                && (claims.size() < MAX_CLAIMS || claims.containsKey(claimant))) {
             claims.put(claimant, context.loop().uptime());
         }
         return !wereConclusive && areConclusive();

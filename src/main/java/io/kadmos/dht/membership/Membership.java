@@ -193,7 +193,7 @@ public final class Membership implements Rpc.Peers {
     }
 
     @Override
-    public void addressedByOtherCluster(Id node, Id theirs) {
+    public void pingedByOtherCluster(Id node, Id theirs) {
         if (claims.add(node, theirs)) {
             listeners.conflict().accept("the nodes of the cluster " + theirs + " take this node for their member");
         }

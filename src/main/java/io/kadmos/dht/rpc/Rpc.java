@@ -67,8 +67,8 @@ public final class Rpc implements Caller, HandlerRegistry {
         /** Records that a message came from a node of another cluster. */
         void heardOtherCluster(Contact from, String name, Id cluster);
 
-        /** Records that a node of another cluster has sent a request that is meant for its peers (protocol.md W19). */
-        void addressedByOtherCluster(Id node, Id cluster);
+        /** Records that a node of another cluster has pinged this node, as it does its peers (protocol.md W19). */
+        void pingedByOtherCluster(Id node, Id cluster);
 
         /** Whether a process lost an identity conflict; this node serves only its handshakes (protocol.md B8). */
         boolean hasLost(Contact contact);
@@ -216,8 +216,8 @@ public final class Rpc implements Caller, HandlerRegistry {
         } else {
             if (standing == SenderTrust.OTHER_CLUSTER) {
                 peers.get().heardOtherCluster(message.from(), sender.name(), sender.cluster());
-                if (content instanceof Request) {
-                    peers.get().addressedByOtherCluster(message.from().id(), sender.cluster());
+                if (content instanceof Request.Ping) {
+                    peers.get().pingedByOtherCluster(message.from().id(), sender.cluster());
                 }
             }
             reject(message);

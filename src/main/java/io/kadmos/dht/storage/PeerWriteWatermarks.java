@@ -81,6 +81,11 @@ public final class PeerWriteWatermarks {
         return forceRemoved.contains(member) ? FORCE_REMOVED : watermarks.getOrDefault(member, 0L);
     }
 
+    /** Whether this node has never seen the write count of another disk, and has force-removed none. */
+    public boolean isEmpty() {
+        return watermarks.isEmpty() && forceRemoved.isEmpty();
+    }
+
     /** Whether a disk was force-removed (protocol.md B7). */
     public boolean isForceRemoved(Member member) {
         return of(member) == FORCE_REMOVED;

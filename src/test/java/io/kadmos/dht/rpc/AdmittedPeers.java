@@ -25,7 +25,7 @@ public final class AdmittedPeers implements Rpc.Peers, Rpc.Readings {
     public void heardOtherCluster(Contact from, String name, Id cluster) {}
 
     @Override
-    public void addressedByOtherCluster(Id node, Id cluster) {}
+    public void pingedByOtherCluster(Id node, Id cluster) {}
 
     @Override
     public boolean hasLost(Contact contact) {

@@ -1,6 +1,7 @@
 package io.kadmos.dht.membership.peer;
 
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -23,10 +24,11 @@ import io.kadmos.dht.storage.NodeMetadata;
  * @param profile this node's features and zone
  * @param otherMembers counts the other nodes that are members of slots; empty while no slot is known
  * @param isOtherMember whether a node is one of those
+ * @param hasHadOtherMembers whether this node's disk shows that the cluster has ever had another member
  */
 public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata,
         RandomGenerator random, int datagramMessageBytes, NodeProfile profile, Supplier<OptionalInt> otherMembers,
-        Predicate<Id> isOtherMember) {
+        Predicate<Id> isOtherMember, BooleanSupplier hasHadOtherMembers) {
 
     public Caller caller() {
         return network.caller();
