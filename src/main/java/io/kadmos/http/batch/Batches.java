@@ -64,7 +64,7 @@ public final class Batches {
         MemoryBudget budget = parts.admission().newAccount();
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), budget,
                 System::nanoTime);
-        CountDownLatch bodyRead = new CountDownLatch(length > 0 ? 1 : 0);
+        CountDownLatch bodyRead = new CountDownLatch(mayRespondDuringBody(request) ? 0 : 1);
         BatchResponse batch = new BatchResponse(
                 new BatchOperationReader(lines, budget, limits, parts.below(ProxyPrefix.of(request)),
                         new BatchOperationReader.Sender(exchange.requester(), ClientNetwork.of(request.getRemoteAddr()),
@@ -92,6 +92,15 @@ public final class Batches {
         } finally {
             listener.ended(isComplete, batch.results());
         }
+    }
+
+    /**
+     * Whether results may be sent while lines still arrive, which only a chunked batch asks for. Go's HTTP/1 server
+     * then discards a part of the body, and passes on the rest. Traefik and Caddy are recognized by X-Forwarded-Host,
+     * because HAProxy, which is safe, also sends X-Forwarded-For, and because Tomcat can remove that header.
+     */
+    private static boolean mayRespondDuringBody(HttpServletRequest request) {
+        return request.getContentLengthLong() <= 0 && request.getHeader("X-Forwarded-Host") == null;
     }
 
     private void check(HttpServletRequest request) {

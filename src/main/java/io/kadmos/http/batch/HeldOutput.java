@@ -9,9 +9,9 @@ import java.util.concurrent.CountDownLatch;
 import io.kadmos.service.limits.MemoryBudget;
 
 /**
- * Holds a response back until the request body has been read: nginx stops sending a body once the response begins.
- * Short results are buffered, so that a batch of writes proceeds and frees its memory meanwhile. When the buffer is
- * full, the writer waits. For one thread.
+ * Holds a response back until the request body has been read. Once a response begins, nginx stops sending the body, and
+ * Traefik and Caddy drop a part of it. Short results are buffered, so that a batch of writes proceeds and frees its
+ * memory meanwhile. When the buffer is full, the writer waits. For one thread.
  */
 final class HeldOutput extends OutputStream {
 
