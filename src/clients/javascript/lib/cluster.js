@@ -220,7 +220,8 @@ class Call {
   /** @param {Node} node */
   async exchange(node) {
     const { body, timeout = 10, isWrite = false } = this.request, token = this.cluster.token();
-    const headers = { 'User-Agent': 'kadmos-javascript', ...this.request.headers,
+    // Without Accept-Encoding, Traefik and Caddy decompress stored values.
+    const headers = { 'User-Agent': 'kadmos-javascript', 'Accept-Encoding': 'identity', ...this.request.headers,
       ...(token && { Authorization: `Bearer ${token}` }) };
     const patience = body && body.length > LARGE_BODY_BYTES ? Math.max(timeout, 60) : timeout;
     const firstTimeout = this.failures.size === 0 && this.cluster.slowUntil.hasPassed() ? this.firstTimeout : Infinity;

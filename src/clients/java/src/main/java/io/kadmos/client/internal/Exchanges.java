@@ -149,7 +149,8 @@ public final class Exchanges {
 
     private Response open(ConnectionPools.Pool pool, String url, Request request, Attempt attempt) throws IOException {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url + request.target()));
-        request.headers().forEach(builder::header);
+        builder.header("Accept-Encoding", "identity"); // without it, Traefik and Caddy decompress stored values
+        request.headers().forEach(builder::setHeader);
         (request.isUrgent() ? tokens.currentOrPrevious(this::execute) : tokens.current())
                 .ifPresent(text -> builder.header("Authorization", "Bearer " + text));
         Request.Body body = request.body();
