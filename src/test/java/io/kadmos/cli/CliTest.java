@@ -171,6 +171,7 @@ final class CliTest {
                 + serve(exchange -> {
                     String range = exchange.getRequestHeaders().getFirst("Range");
                     String rest = value.substring(range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", "")));
+                    exchange.getResponseHeaders().add("Content-Range", rangeOfRest(rest.length(), value.length()));
                     respond(exchange, range == null ? 200 : 206, rest.length(), rest);
                 });
         assertThat(Invocation.of(Map.of("KADMOS_URL", urls), "get", "k").succeeded().equals(value)).isTrue();
@@ -293,10 +294,15 @@ final class CliTest {
         String url = serve(exchange -> {
             String range = exchange.getRequestHeaders().getFirst("Range");
             int rest = length - (range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", "")));
+            exchange.getResponseHeaders().add("Content-Range", rangeOfRest(rest, length));
             respond(exchange, range == null ? 200 : 206, rest, "x".repeat(Math.min(rest, 1_000_000)));
         });
         assertThat(Invocation.of(Map.of("KADMOS_URL", url), "get", "k", "--retry-for=2").succeeded().length())
                 .isEqualTo(length);
+    }
+
+    private static String rangeOfRest(int rest, int length) {
+        return "bytes " + (length - rest) + "-" + (length - 1) + "/" + length;
     }
 
     @Test

@@ -218,8 +218,17 @@ public final class FaultyProxy implements AutoCloseable {
 
         /** Responds instead of the node. */
         public void respond(int status, String type, String text) throws IOException {
+            respond(status, type, text, text.length());
+        }
+
+        /** Responds instead of the node, with only the start of a body of this length. */
+        public void respondInPart(String type, String start, int length) throws IOException {
+            respond(200, type, start, length);
+        }
+
+        private void respond(int status, String type, String text, int length) throws IOException {
             client.getOutputStream().write(("HTTP/1.1 " + status + " \r\nConnection: close\r\nContent-Type: " + type
-                    + "\r\nContent-Length: " + text.length() + "\r\n\r\n" + text).getBytes(ISO_8859_1));
+                    + "\r\nContent-Length: " + length + "\r\n\r\n" + text).getBytes(ISO_8859_1));
         }
 
         /** Begins a stream instead of the node, and then stays silent. Each header must end with a line break. */
