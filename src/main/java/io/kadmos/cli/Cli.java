@@ -162,6 +162,9 @@ public final class Cli {
     }
 
     private static void execute(CommandLine selected, Terminal terminal) {
+        if (selected.getParseResult().hasMatchedOption("--json")) {
+            terminal.expectData();
+        }
         switch (selected.<Object>getCommand()) {
             case CliAction action -> action.run(terminal);
             case Version _ -> terminal.print(BuildVersion.text());

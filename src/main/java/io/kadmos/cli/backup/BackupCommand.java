@@ -111,6 +111,10 @@ public final class BackupCommand implements CliAction {
         if (keep != null) {
             throw Failure.usage("with --keep, FILE must be an existing directory, not -");
         }
+        if (terminal.isShared()) {
+            throw Failure.usage("standard output and standard error must not be the same terminal, because messages"
+                    + " would corrupt the backup; omit -t from kubectl exec or docker exec, or pipe the output");
+        }
         Nodes nodes = options.connect(terminal);
         BackupScan backup = nodes.send(request("identity"),
                 response -> passOn(checked(response, nodes, terminal), terminal));

@@ -46,6 +46,8 @@ public final class Terminal {
     private final boolean showsProgress;
     private final List<Runnable> cleanups = new ArrayList<>();
     private boolean hasKeyboard;
+    private boolean isShared;
+    private boolean writesData;
     private boolean hasProgressLine;
     private long drawnAtNanos;
     private boolean isOutputClosed;
@@ -64,6 +66,7 @@ public final class Terminal {
         Terminal terminal = new Terminal(new FileInputStream(FileDescriptor.in),
                 new FileOutputStream(FileDescriptor.out), new FileOutputStream(FileDescriptor.err), System.getenv(),
                 isErrorATerminal());
+        terminal.isShared = terminal.showsProgress && isSameFile(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
         return areInputAndOutputATerminal() ? terminal.withKeyboard() : terminal;
     }
 
@@ -76,6 +79,19 @@ public final class Terminal {
     /** Whether a person can see a question and respond. Some CI systems give a job a terminal, but they set CI. */
     public boolean isInteractive() {
         return hasKeyboard && showsProgress && variable("CI").isEmpty();
+    }
+
+    /**
+     * Whether standard output and standard error are the same terminal. With {@code docker exec -t}, a file that gets
+     * the output then also gets the messages.
+     */
+    public boolean isShared() {
+        return isShared;
+    }
+
+    /** Declares that a program may read the output, so that no progress bar is drawn into it. */
+    public synchronized void expectData() {
+        writesData = true;
     }
 
     /** Java can only tell whether standard input and output are a terminal, so Linux is asked directly. */
@@ -109,8 +125,12 @@ public final class Terminal {
 
     /** Whether standard input is this file. */
     boolean isInput(Path file) {
+        return isSameFile(Path.of("/dev/stdin"), file);
+    }
+
+    private static boolean isSameFile(Path first, Path second) {
         try {
-            return Files.isSameFile(Path.of("/dev/stdin"), file);
+            return Files.isSameFile(first, second);
         } catch (IOException _) { // one of them does not exist
             return false;
         }
@@ -203,7 +223,8 @@ public final class Terminal {
 
     /** Whether {@link #progress} would draw now. Callers check this before they compute what it shows. */
     public synchronized boolean wantsProgress() {
-        return showsProgress && (!hasProgressLine || System.nanoTime() - drawnAtNanos >= REDRAW_NANOS);
+        return showsProgress && !(isShared && writesData)
+                && (!hasProgressLine || System.nanoTime() - drawnAtNanos >= REDRAW_NANOS);
     }
 
     /** Draws a progress bar on a terminal. Callable from any thread. */
