@@ -24,6 +24,9 @@ public final class EntityTags {
             .compile("(?:^|\\G,)[ \\t]*(?:(W/)?\"([\\x21\\x23-\\x7e\\x80-\\xff]*)\"|([0-9a-f]{32}))?[ \\t]*");
 
     private static final Pattern WEAK = Pattern.compile("W/\"[^\"]*\"");
+    /** A version with the suffix that Apache and Caddy add when they compress a response. Such a tag counts as weak. */
+    private static final Pattern COMPRESSED = Pattern.compile("([0-9a-f]{32})(-(?:gzip|br|zstd|deflate))");
+    private static final Pattern COMPRESSED_TAG = Pattern.compile("(W/)?\"" + COMPRESSED + '"');
     /** Tags without a trace of a version: a version with a mistake around it must not count as another tag. */
     private static final Pattern FOREIGN_TAGS = Pattern
             .compile("(?!.*\\p{XDigit}{32})(?:(?:(?:W/)?\"[^\"]*+\"|[\\w.-]++)[ \\t,]*+)++");
@@ -75,8 +78,18 @@ public final class EntityTags {
 
     /** The same for the value of an If-Match condition. */
     public static Problem explainWeakTag(Problem problem, Optional<String> ifMatch) {
+        if (problem.kind() != Kind.PRECONDITION_FAILED) {
+            return problem;
+        }
+        Matcher compressed = COMPRESSED_TAG.matcher(ifMatch.orElse(""));
+        if (compressed.find()) {
+            String added = (compressed.group(1) == null ? "" : "W/ and the ") + compressed.group(3);
+            return problem.withDetail("If-Match has the ETag " + compressed.group() + ", which never matches. A proxy"
+                    + " that compresses responses changes ETags: remove the " + added
+                    + ", or send Kadmos-Version instead");
+        }
         Matcher weak = WEAK.matcher(ifMatch.orElse(""));
-        return problem.kind() == Kind.PRECONDITION_FAILED && weak.find()
+        return weak.find()
                 ? problem.withDetail("If-Match has the weak ETag " + weak.group() + ", which never matches. A proxy"
                         + " that compresses responses weakens ETags: remove the W/, or send Kadmos-Version instead")
                 : problem;
@@ -127,11 +140,16 @@ public final class EntityTags {
             String tag = element.group(2) == null ? element.group(3) : element.group(2);
             any |= tag != null;
             if (tag != null && (weakMatches || element.group(1) == null)) {
-                Version.parse(tag).ifPresent(versions::add);
+                Version.parse(weakMatches ? withoutCompressionSuffix(tag) : tag).ifPresent(versions::add);
             }
         }
         return any && end == list.length()
                 ? Optional.of(new Tags.OneOf(versions))
                 : Optional.empty();
+    }
+
+    private static String withoutCompressionSuffix(String tag) {
+        Matcher compressed = COMPRESSED.matcher(tag);
+        return compressed.matches() ? compressed.group(1) : tag;
     }
 }

@@ -2,6 +2,7 @@ package io.kadmos.http.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,6 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 final class EntityTagsTest {
 
@@ -36,6 +39,21 @@ final class EntityTagsTest {
         String weak = "W/" + EntityTags.of(ONE);
         assertThat(EntityTags.parse(weak, false)).contains(new Tags.OneOf(Set.of()));
         assertThat(EntityTags.parse(weak, true)).contains(new Tags.OneOf(Set.of(ONE)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"%s-gzip\"", "\"%s-br\"", "\"%s-zstd\"", "\"%s-deflate\"", "W/\"%s-gzip\""})
+    void treatsATagWithTheSuffixOfACompressionAsWeak(String form) {
+        String tag = form.replace("%s", ONE.text());
+        assertThat(EntityTags.parse(tag, false)).contains(new Tags.OneOf(Set.of()));
+        assertThat(EntityTags.parse(tag, true)).contains(new Tags.OneOf(Set.of(ONE)));
+        assertThat(EntityTags.explainWeakTag(new Problem(Kind.PRECONDITION_FAILED, "no match"), Optional.of(tag)))
+                .hasMessageContainingAll(tag, "compresses", "Kadmos-Version");
+    }
+
+    @Test
+    void letsATagWithAnotherSuffixMatchNothing() {
+        assertThat(EntityTags.parse('"' + ONE.text() + "-2\"", true)).contains(new Tags.OneOf(Set.of()));
     }
 
     @Test
