@@ -64,6 +64,20 @@ final class WaitIT {
         assertThat(reply.sinceChange()).isLessThan(AT_ONCE);
     }
 
+    /** The option --etag-compare of curl sends this tag while its file is empty. */
+    @Test
+    void waitsForAnAbsentKeyIfTheTagIsEmpty() {
+        String empty = "If-None-Match: \"\"";
+        assertThat(after(() -> gateway.put("/kv/unsaved", "x"), "/kv/unsaved?wait=20s", empty).response().body())
+                .isEqualTo("x");
+        assertThat(gateway.get("/kv/unsaved?wait=5m", empty).body()).isEqualTo("x");
+    }
+
+    @Test
+    void respondsAtOnceToAForeignTagOfAnAbsentKey() {
+        assertThat(gateway.get("/kv/nothing?wait=5m", "If-None-Match: \"unknown\"").statusCode()).isEqualTo(404);
+    }
+
     @Test
     void respondsLikeAGetAfterTheTimeout() {
         String tag = tag(gateway.put("/kv/still", "x"));
