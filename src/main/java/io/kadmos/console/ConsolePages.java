@@ -2,6 +2,7 @@ package io.kadmos.console;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.HandlerInterceptor;
@@ -15,6 +16,10 @@ import org.springframework.web.servlet.view.RedirectView;
 @Component
 final class ConsolePages implements WebMvcConfigurer {
 
+    /** The load balancers of Google, AWS and Azure, which check the root by default, and accept only 200. */
+    private static final List<String> HEALTH_CHECKERS = List.of("GoogleHC/", "ELB-HealthChecker/",
+            "Load Balancer Agent");
+
     @Override
     public void addViewControllers(ViewControllerRegistry registry) {
         registry.addRedirectViewController("/", "/console/");
@@ -26,10 +31,10 @@ final class ConsolePages implements WebMvcConfigurer {
     public void addInterceptors(InterceptorRegistry registry) {
         registry.addInterceptor(new HandlerInterceptor() {
 
-            // Google's load balancers check the root by default, and accept only 200.
             @Override
             public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-                boolean isHealthCheck = String.valueOf(request.getHeader("User-Agent")).startsWith("GoogleHC/");
+                String agent = String.valueOf(request.getHeader("User-Agent"));
+                boolean isHealthCheck = HEALTH_CHECKERS.stream().anyMatch(agent::startsWith);
                 if (isHealthCheck) {
                     response.setHeader("Cache-Control", "no-store");
                 }

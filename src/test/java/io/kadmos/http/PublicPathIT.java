@@ -45,11 +45,13 @@ final class PublicPathIT {
     }
 
     @Test
-    void onlyGooglesHealthCheckGets200AtTheRoot() {
+    void onlyTheHealthChecksOfCloudsGet200AtTheRoot() {
         try (RunningGateway guarded = RunningGateway.start("--kadmos.http.auth.mode=token",
                 "--kadmos.http.auth.tokens-file=" + emptyTokensFile(), "--kadmos.http.allowed-hosts=kv.example")) {
-            assertThat(guarded.get("/", "User-Agent: GoogleHC/1.0").statusCode()).isEqualTo(200);
-            assertThat(guarded.get("/cluster", "User-Agent: GoogleHC/1.0").statusCode()).isEqualTo(401);
+            for (String agent : new String[]{"GoogleHC/1.0", "ELB-HealthChecker/2.0", "Load Balancer Agent"}) {
+                assertThat(guarded.get("/", "User-Agent: " + agent).statusCode()).as(agent).isEqualTo(200);
+                assertThat(guarded.get("/cluster", "User-Agent: " + agent).statusCode()).isEqualTo(401);
+            }
             assertThat(guarded.get("/").statusCode()).isEqualTo(302);
         }
     }
