@@ -211,6 +211,7 @@ headlessService:
 # The proxy must leave paths unchanged, and allow bodies as large as your values; see docs/reference/proxies.md. For
 # ingress-nginx, set the annotation nginx.ingress.kubernetes.io/proxy-body-size: "0". Traefik and Envoy Gateway
 # merge slashes, unless you set sanitizePath=false, or disableMergeSlashes and escapedSlashesAction=KeepUnchanged.
+# ingress-nginx was retired in March 2026. The chart turns off its retries, which can repeat a write.
 ingress:
   enabled: false
   ingressClassName: ""

@@ -1,5 +1,7 @@
 {{- if (.Values.ingress).enabled }}
 {{- $annotations := merge (dict) (default dict .Values.ingress.annotations) }}
+{{- /* The default of ingress-nginx repeats a PUT or DELETE that may have been applied. */}}
+{{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/proxy-next-upstream" "off") }}
 {{- if (.Values.tls).enabled }}
 {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
 {{- end }}

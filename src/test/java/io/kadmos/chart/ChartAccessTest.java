@@ -168,6 +168,15 @@ final class ChartAccessTest {
     }
 
     @Test
+    void turnsOffTheRetriesOfIngressNginxUnlessTheUserSetsThem() throws IOException {
+        String name = "nginx.ingress.kubernetes.io/proxy-next-upstream";
+        assertThat(RenderedChart.of(Map.of("ingress.enabled", true)).one(V1Ingress.class, "kadmos").getMetadata()
+                .getAnnotations()).containsEntry(name, "off");
+        assertThat(RenderedChart.of(Map.of("ingress.enabled", true, "ingress.annotations." + name.replace(".", "\\."),
+                "error")).one(V1Ingress.class, "kadmos").getMetadata().getAnnotations()).containsEntry(name, "error");
+    }
+
+    @Test
     void requestsACertificateForTheServiceAndMountsIt() throws IOException {
         RenderedChart chart = RenderedChart.of(Map.of("tls.enabled", true, "tls.certManager.enabled", true,
                 "tls.certManager.issuerRef.name", "ca", "tls.certManager.dnsNames[0]", "kv.example"));
