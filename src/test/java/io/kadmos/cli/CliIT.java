@@ -100,6 +100,7 @@ final class CliIT {
         run("put", "cas", "2", "--if-match", first.text("etag")).succeeded();
         assertThat(run("put", "cas", "3", "--if-match", first.text("etag")).exitCode()).isEqualTo(4);
         assertThat(run("delete", "cas", "--if-match", first.text("etag")).exitCode()).isEqualTo(4);
+        assertThat(run("put", "cas", "3", "--if-absent").err()).contains("the key exists").doesNotContain("ETag");
         assertThat(run("put", "cas", "4", "--ttl", "soon").err()).contains("ttl");
         assertThat(run("get", "cas").succeeded()).isEqualTo("2");
     }

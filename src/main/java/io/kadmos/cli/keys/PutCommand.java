@@ -17,6 +17,7 @@ import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.StandardInput;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
@@ -93,11 +94,18 @@ public final class PutCommand implements CliAction {
     }
 
     private void send(Nodes nodes, Request request, Terminal terminal) {
-        Json result = nodes.send(request, response -> new Json().put("key", key)
-                .put("etag", response.confirmedBy("Kadmos-Version").header("Kadmos-Version"))
-                .put("created", response.status() == 201)
-                .put("fence", response.header("Kadmos-Fence"))
-                .put("expiresAt", response.header("Kadmos-Expires-At")));
+        Json result;
+        try {
+            result = nodes.send(request, response -> new Json().put("key", key)
+                    .put("etag", response.confirmedBy("Kadmos-Version").header("Kadmos-Version"))
+                    .put("created", response.status() == 201)
+                    .put("fence", response.header("Kadmos-Fence"))
+                    .put("expiresAt", response.header("Kadmos-Expires-At")));
+        } catch (ClientFailure failure) {
+            throw ifAbsent && ifMatch == null && failure.status() == 412 && !failure.isOutcomeUnknown()
+                    ? new Failure(Failure.CONDITION_FAILED, "the key exists; with --if-absent, it must not")
+                    : failure;
+        }
         if (options.isJson) {
             terminal.print(result.toString());
         }
