@@ -52,7 +52,7 @@ public record ListedValues(KeyValueService service) {
 
     /** Delivers the keys that still exist. @throws Problem if the client has lost its permission */
     public void read(Requester requester, List<Found> keys, Sink sink) throws IOException {
-        Requester reader = keys.size() > Cost.SMALL_PAGE ? requester.with(Queueing.Rule.ALWAYS) : requester;
+        Requester reader = keys.size() > Cost.SMALL_PAGE ? requester.with(Queueing.Rule.FINISHING) : requester;
         Deque<Reading> window = new ArrayDeque<>();
         int reads = 0;
         try {

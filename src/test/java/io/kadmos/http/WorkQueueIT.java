@@ -37,7 +37,7 @@ import io.kadmos.service.limits.WorkWindow.Ticket;
 final class WorkQueueIT {
 
     private static final String LINES = "Content-Type: application/x-ndjson";
-    private static final Cost EVERYTHING = new Cost(1L << 40, 1, false);
+    static final Cost EVERYTHING = new Cost(Cost.Kind.PAGE, 1L << 40, 1, false);
 
     private static TokenFile tokens;
     private static RunningGateway node;
@@ -52,8 +52,12 @@ final class WorkQueueIT {
         }
 
         HttpResponse<String> send(RunningGateway to) {
+            return send(to, TokenFile.ADMIN);
+        }
+
+        HttpResponse<String> send(RunningGateway to, String token) {
             return to.send(method, target, body,
-                    Stream.concat(Stream.of(TokenFile.ADMIN), headers.stream()).toArray(String[]::new));
+                    Stream.concat(Stream.of(token), headers.stream()).toArray(String[]::new));
         }
 
         @Override
@@ -134,8 +138,7 @@ final class WorkQueueIT {
         assertThat(node.get("/kv/?prefix=readers/&limit=1000", TokenFile.READER).statusCode()).isEqualTo(200);
 
         assertThat(waiting).isNotDone();
-        assertThat(node.bean(MeterRegistry.class).get("kadmos.client.work").tag("client", "reader").counter().count())
-                .isBetween(1.0, 10.0);
+        assertThat(workOf("reader")).isBetween(1.0, 10.0);
         release();
         waiting.join();
     }
@@ -212,6 +215,31 @@ final class WorkQueueIT {
 
         assertThat(batch.join().body().lines().toList().getLast()).contains("\"status\":503", "policy");
         assertThat(node.get("/kv/once/8", TokenFile.ADMIN).body()).isEqualTo("first");
+    }
+
+    /** The values exceed what the replicas send with a listing, so the page must read some of them. */
+    @Test
+    void aPageThatIsInMemoryReadsItsValuesBeforeEarlierWorkStarts() {
+        fillWindow();
+        CompletableFuture<HttpResponse<String>> page = inBackground(
+                () -> node.get("/kv/?prefix=many/&limit=1000&values", TokenFile.ADMIN));
+        await(() -> window.waiting() == 1);
+        Ticket second = window.request("admin", EVERYTHING, Priority.NORMAL);
+        Ticket third = window.request("admin", EVERYTHING, Priority.NORMAL);
+        held.addAll(List.of(second, third));
+        held.getFirst().cancel();
+        await(() -> window.waiting() > 2);
+        double workBefore = workOf("admin");
+
+        second.cancel();
+
+        await(() -> workOf("admin") > workBefore);
+        release();
+        assertThat(page.join().statusCode()).isEqualTo(200);
+    }
+
+    private static double workOf(String client) {
+        return node.bean(MeterRegistry.class).get("kadmos.client.work").tag("client", client).counter().count();
     }
 
     @Test
@@ -325,7 +353,7 @@ final class WorkQueueIT {
         return socket;
     }
 
-    private static Request transaction(String prefix, int keys) {
+    static Request transaction(String prefix, int keys) {
         return new Request("POST", "/txn", puts(prefix, keys, 0).collect(Collectors.joining(",", "{\"then\":[", "]}")));
     }
 
@@ -338,11 +366,11 @@ final class WorkQueueIT {
                 .mapToObj(i -> "{\"put\":\"" + prefix + i + "\",\"text\":\"" + "x".repeat(bytes) + "\"}");
     }
 
-    private static <T> CompletableFuture<T> inBackground(Supplier<T> work) {
+    static <T> CompletableFuture<T> inBackground(Supplier<T> work) {
         return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
     }
 
-    private static void await(Callable<Boolean> condition) {
+    static void await(Callable<Boolean> condition) {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition);
     }
 }

@@ -4,7 +4,6 @@ package io.kadmos.service.api;
  * How the operations of a request wait for the capacity of the cluster.
  *
  * @param address of the client, which identifies it if it has no token
-
  * @param blocked runs when an admitted operation has to wait for a lock, a quorum or space; must not block
  */
 public record Queueing(Rule rule, String address, Connection connection, Runnable blocked) {
@@ -24,7 +23,9 @@ public record Queueing(Rule rule, String address, Connection connection, Runnabl
         /** All, for as long as it takes, because the request has begun and touches many keys. */
         ALWAYS,
         /** The same, but before the client's other work. Only for a batch that has waited to begin. */
-        ALWAYS_FIRST
+        ALWAYS_FIRST,
+        /** The same, and before the new work of other clients. Only for the values of a page that is in memory. */
+        FINISHING
     }
 
     /** What a waiting request needs from the web server. */

@@ -8,7 +8,7 @@ package io.kadmos.service.limits;
  * @param roundTrips how many round trips to a quorum the operation takes one after another
  * @param isSmall whether the operation starts at once if it is a request of its own
  */
-public record Cost(long bytes, int roundTrips, boolean isSmall) {
+public record Cost(Kind kind, long bytes, int roundTrips, boolean isSmall) {
 
     /** A page of up to this many keys is small. It is the default page. */
     public static final int SMALL_PAGE = 100;
@@ -26,29 +26,35 @@ public record Cost(long bytes, int roundTrips, boolean isSmall) {
     private static final int ROUNDS_OF_A_PAGE = 8;
     private static final int SNAPSHOT_KEYS = 1_000;
 
+    /** Operations of one kind wait for the same things, such as syncs or the farthest node. */
+    public enum Kind {
+        READ, WRITE, PAGE, SNAPSHOT, READING_TRANSACTION, WRITING_TRANSACTION
+    }
+
     /** A read of one key. */
     public static Cost ofRead() {
-        return new Cost(READ_KEY, 2, true);
+        return new Cost(Kind.READ, READ_KEY, 2, true);
     }
 
     /** A write of one key with a value of this length. */
     public static Cost ofWrite(int valueBytes) {
-        return new Cost(WRITTEN_KEY + valueBytes, ROUNDS_OF_A_KEY, valueBytes <= Admission.SMALL_BYTES);
+        return new Cost(Kind.WRITE, WRITTEN_KEY + valueBytes, ROUNDS_OF_A_KEY, valueBytes <= Admission.SMALL_BYTES);
     }
 
     /** A page of a listing with this limit. */
     public static Cost ofPage(int keys) {
-        return new Cost(READ_KEY + (long) keys * LISTED_KEY, ROUNDS_OF_A_PAGE, keys <= SMALL_PAGE);
+        return new Cost(Kind.PAGE, READ_KEY + (long) keys * LISTED_KEY, ROUNDS_OF_A_PAGE, keys <= SMALL_PAGE);
     }
 
     /** A snapshot, whose size is not known in advance. */
     public static Cost ofSnapshot() {
-        return ofPage(SNAPSHOT_KEYS);
+        return new Cost(Kind.SNAPSHOT, ofPage(SNAPSHOT_KEYS).bytes, ROUNDS_OF_A_PAGE, false);
     }
 
     /** A transaction with this many keys, which take this many bytes with their values. */
     public static Cost ofTransaction(int keys, int bytes, boolean mayWrite) {
-        return new Cost(2L * keys * (mayWrite ? WRITTEN_KEY : READ_KEY) + 2L * bytes,
+        return new Cost(mayWrite ? Kind.WRITING_TRANSACTION : Kind.READING_TRANSACTION,
+                2L * keys * (mayWrite ? WRITTEN_KEY : READ_KEY) + 2L * bytes,
                 ROUNDS_OF_A_RECORD + ROUNDS_OF_A_KEY * Math.ceilDiv(keys, KEYS_AT_ONCE),
                 keys <= SMALL_KEYS && bytes <= Admission.SMALL_BYTES);
     }

@@ -3,15 +3,16 @@ package io.kadmos.service.limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * window starts small, because a new JVM is slow, and at most doubles in the time that one operation takes. The next
  * ticket is that of the client with the least work in progress, and such clients take turns.
  *
- * <p><b>Complications.</b> Time on the network is no sign of overload, so the target time grows with the distance to a
- * quorum. An operation that waits for a lock or a quorum does no work. It is marked as <em>blocked</em>, and then
- * neither changes the window nor counts against other clients.
+ * <p><b>Complications.</b> A delay that more work would not increase is no sign of overload, so the target time grows
+ * with the {@link FixedDelays}. They are learned from operations that run <em>alone</em>, which means beside no more
+ * work than the smallest window admits. An operation that waits for a lock or a quorum does no work. It is marked as
+ * <em>blocked</em>, and then neither changes the window nor counts against other clients.
  */
 public final class WorkWindow {
 
@@ -37,6 +39,10 @@ public final class WorkWindow {
     /** The last operation may overshoot the window, so operations can take twice the target. */
     private static final int TARGET_DIVISOR = 8;
     private static final double MAX_TARGET_SHARE = 0.85;
+    /** Beside others, an operation may take twice its time alone, because it waits for their sync before its own. */
+    private static final double FIXED_DELAY_FACTOR = 2.5;
+    /** However long a fixed delay is, the queue adds at most this part of the deadline. */
+    private static final int MAX_QUEUE_DIVISOR = 4;
     /** A client's further blocked operations count against that client. */
     private static final int FREE_BLOCKED = 1;
     /** Contention causes work too, so at most this much more than the window can be blocked. */
@@ -44,7 +50,7 @@ public final class WorkWindow {
 
     private final long deadlineNanos;
     private final int maxOperations;
-    private final Supplier<Duration> distance;
+    private final FixedDelays delays;
     private final LongSupplier nanoTime;
     /** The clients that have tickets. The one that was admitted last comes last. */
     private final SequencedMap<String, Client> clients = new LinkedHashMap<>();
@@ -55,26 +61,30 @@ public final class WorkWindow {
     private int waiting;
     private int workingClients;
     private long progressNanos;
+    /** The working operations that the smallest window would not have admitted, and all that there have been. */
+    private int extraOperations;
+    private long extraAdmissions;
 
     /**
      * Creates a window of the smallest size.
      *
      * @param maxInFlight the node's limit of concurrent requests, half of which is left to small requests
-     * @param distance the round trip to a quorum without queues; must not block
      */
-    public WorkWindow(Duration deadline, int maxInFlight, Supplier<Duration> distance, LongSupplier nanoTime) {
+    public WorkWindow(Duration deadline, int maxInFlight, FixedDelays delays, LongSupplier nanoTime) {
         this.deadlineNanos = deadline.toNanos();
         this.maxOperations = Math.max(2, maxInFlight / 2);
-        this.distance = distance;
+        this.delays = delays;
         this.nanoTime = nanoTime;
     }
 
-    /** The order among the tickets of one client. */
+    /** The order among the tickets of one client. Tickets of one priority start in their order of arrival. */
     public enum Priority {
-        /** In the order of arrival. */
-        NORMAL,
-        /** Before the others, so that a batch that has begun ends before the next one begins. */
-        FIRST
+        /** Also before the work of other clients, because its request holds memory. There must be few of them. */
+        FINISHING,
+        /** Before new requests, so that a batch that has begun ends before the next one begins. */
+        FIRST,
+        /** Last. */
+        NORMAL
     }
 
     private enum State {
@@ -84,8 +94,8 @@ public final class WorkWindow {
     private static final class Client {
 
         private final String name;
-        private final SequencedSet<Ticket> first = new LinkedHashSet<>();
-        private final SequencedSet<Ticket> normal = new LinkedHashSet<>();
+        /** The waiting tickets, without empty sets. */
+        private final Map<Priority, SequencedSet<Ticket>> queues = new EnumMap<>(Priority.class);
         private long waitingBytes;
         private long workingBytes;
         private long blockedBytes;
@@ -103,6 +113,10 @@ public final class WorkWindow {
         long load() {
             return workingBytes + ownBlockedBytes();
         }
+
+        boolean isFinishing() {
+            return queues.containsKey(Priority.FINISHING);
+        }
     }
 
     /** The place of one operation, first in the queue and then in the window. It must be closed. */
@@ -110,14 +124,20 @@ public final class WorkWindow {
 
         private final Client client;
         private final Cost cost;
+        private final Priority priority;
         private final CompletableFuture<Ticket> admitted = new CompletableFuture<>();
         private State state = State.WAITING;
         private long loadAtStart;
         private long startNanos;
+        private long busyNanosAtStart;
+        private boolean isExtra;
+        /** Negative if the operation did not start alone. */
+        private long extraAdmissionsAtStart;
 
-        private Ticket(Client client, Cost cost) {
+        private Ticket(Client client, Cost cost, Priority priority) {
             this.client = client;
             this.cost = cost;
+            this.priority = priority;
         }
 
         /** Completes when the operation may start, possibly on the event loop. Closing the ticket cancels it. */
@@ -150,8 +170,8 @@ public final class WorkWindow {
         List<Ticket> admitted;
         synchronized (this) {
             Client client = clients.computeIfAbsent(clientName, Client::new);
-            ticket = new Ticket(client, cost);
-            (priority == Priority.FIRST ? client.first : client.normal).add(ticket);
+            ticket = new Ticket(client, cost, priority);
+            client.queues.computeIfAbsent(priority, _ -> new LinkedHashSet<>()).add(ticket);
             if (waiting == 0) {
                 progressNanos = nanoTime.getAsLong();
             }
@@ -202,8 +222,9 @@ public final class WorkWindow {
     }
 
     private void move(Ticket ticket, State next) {
-        if (ticket.state == State.WAITING && !ticket.client.first.remove(ticket)) {
-            ticket.client.normal.remove(ticket);
+        if (ticket.state == State.WAITING) {
+            ticket.client.queues.computeIfPresent(ticket.priority,
+                    (_, queue) -> queue.remove(ticket) && queue.isEmpty() ? null : queue);
         }
         count(ticket, -1);
         ticket.state = next;
@@ -223,6 +244,7 @@ public final class WorkWindow {
                 workingClients += Long.signum(client.workingBytes + bytes) - Long.signum(client.workingBytes);
                 workingBytes += bytes;
                 client.workingBytes += bytes;
+                extraOperations += ticket.isExtra ? sign : 0;
             }
             case BLOCKED -> {
                 blockedBytes += bytes;
@@ -240,7 +262,11 @@ public final class WorkWindow {
     private List<Ticket> admit() {
         List<Ticket> admitted = new ArrayList<>();
         for (Ticket ticket = next(); ticket != null; ticket = next()) {
+            ticket.isExtra = !fits(ticket.client, ticket.cost, MIN_BYTES);
             move(ticket, State.WORKING);
+            extraAdmissions += ticket.isExtra ? 1 : 0;
+            ticket.extraAdmissionsAtStart = extraOperations == 0 ? extraAdmissions : -1;
+            ticket.busyNanosAtStart = delays.busyNanos();
             ticket.loadAtStart = workingBytes;
             ticket.startNanos = nanoTime.getAsLong();
             clients.putLast(ticket.client.name, ticket.client);
@@ -255,7 +281,7 @@ public final class WorkWindow {
         if (waiting > 0 && operations < maxOperations) {
             for (Client client : clients.values()) {
                 if (client.waitingBytes > 0 && client.operations < maxOperations / 2 && client.ownBlockedBytes() < limit
-                        && (least == null || client.load() < least.load())) {
+                        && (least == null || precedes(client, least))) {
                     least = client;
                 }
             }
@@ -263,13 +289,24 @@ public final class WorkWindow {
         if (least == null) {
             return null;
         }
-        Ticket ticket = (least.first.isEmpty() ? least.normal : least.first).getFirst();
-        return fits(least, ticket.cost) ? ticket : null;
+        Ticket ticket = least.queues.values().iterator().next().getFirst();
+        return fits(least, ticket.cost, delays.isProbing() ? MIN_BYTES : limit) ? ticket : null;
     }
 
-    /** A client need not wait for its share, or for its only operation, because another one has filled the window. */
-    private boolean fits(Client client, Cost cost) {
-        return workingBytes + client.ownBlockedBytes() < limit || client.load() + cost.bytes() <= limit / clients.size()
+    /** Whether a client goes first. A single busy client must not delay a quiet one, even with finishing work. */
+    private boolean precedes(Client client, Client other) {
+        if (client.isFinishing() != other.isFinishing() && (workingClients > 1 || client.load() == other.load())) {
+            return client.isFinishing();
+        }
+        return client.load() < other.load();
+    }
+
+    /**
+     * Whether a window of this size has room, the client is within its equal share, or it is idle while only one other
+     * client works.
+     */
+    private boolean fits(Client client, Cost cost, long size) {
+        return workingBytes + client.ownBlockedBytes() < size || client.load() + cost.bytes() <= size / clients.size()
                 || (client.load() == 0 && workingClients == 1);
     }
 
@@ -278,9 +315,11 @@ public final class WorkWindow {
         long nowNanos = nanoTime.getAsLong();
         long elapsedNanos = Math.max(1, nowNanos - ticket.startNanos);
         long maxNanos = (long) (deadlineNanos * MAX_TARGET_SHARE);
-        long targetNanos = Math.min(maxNanos,
-                deadlineNanos / TARGET_DIVISOR + ticket.cost.roundTrips() * distance.get().toNanos());
-        double speed = (double) targetNanos / elapsedNanos;
+        if (ticket.extraAdmissionsAtStart == extraAdmissions) {
+            delays.recordAlone(ticket.cost, ticket.startNanos, elapsedNanos,
+                    delays.busyNanos() - ticket.busyNanosAtStart);
+        }
+        double speed = (double) Math.min(maxNanos, targetNanos(ticket.cost)) / elapsedNanos;
         // The load has changed meanwhile. Taking the end that moves the window less keeps it from oscillating.
         limit = speed < 1
                 ? Math.clamp((long) (Math.max(ticket.loadAtStart, workingBytes) * speed), MIN_BYTES, limit)
@@ -289,5 +328,17 @@ public final class WorkWindow {
         if (elapsedNanos < maxNanos) {
             progressNanos = nowNanos;
         }
+    }
+
+    /** The time that an operation may take. Schedules a probe if a learned delay decides how long work waits. */
+    private long targetNanos(Cost cost) {
+        long knownNanos = deadlineNanos / TARGET_DIVISOR + delays.networkNanos(cost);
+        long aloneNanos = delays.aloneNanos(cost);
+        long learnedNanos = Math.min((long) (aloneNanos * FIXED_DELAY_FACTOR),
+                aloneNanos + deadlineNanos / MAX_QUEUE_DIVISOR);
+        if (learnedNanos > knownNanos && waiting > 0 && workingBytes >= limit) {
+            delays.scheduleProbe();
+        }
+        return Math.max(knownNanos, learnedNanos);
     }
 }

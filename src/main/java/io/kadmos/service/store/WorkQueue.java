@@ -162,7 +162,7 @@ public final class WorkQueue {
         return switch (requester.queueing().rule()) {
             case NEVER -> false;
             case IF_EXPENSIVE -> !cost.isSmall();
-            case ALWAYS, ALWAYS_FIRST -> true;
+            case ALWAYS, ALWAYS_FIRST, FINISHING -> true;
         };
     }
 
@@ -172,8 +172,11 @@ public final class WorkQueue {
     }
 
     private Ticket request(Requester requester, Cost cost) {
-        return window.request(clientOf(requester), cost,
-                requester.queueing().rule() == Rule.ALWAYS_FIRST ? Priority.FIRST : Priority.NORMAL);
+        return window.request(clientOf(requester), cost, switch (requester.queueing().rule()) {
+            case FINISHING -> Priority.FINISHING;
+            case ALWAYS_FIRST -> Priority.FIRST;
+            case NEVER, IF_EXPENSIVE, ALWAYS -> Priority.NORMAL;
+        });
     }
 
     private static String clientOf(Requester requester) {

@@ -3,18 +3,23 @@ package io.kadmos.service.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.service.limits.WorkWindow.Priority;
 import io.kadmos.service.limits.WorkWindow.Ticket;
 
+/** The event loop is always busy here. {@code FixedDelaysTest} has clusters that wait. */
 final class WorkWindowTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -24,7 +29,7 @@ final class WorkWindowTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private Duration distance = Duration.ZERO;
-    private final WorkWindow window = new WorkWindow(DEADLINE, 1_024, () -> distance, nanos::get);
+    private final WorkWindow window = newWindow(1_024);
     /** The clients of the admitted tickets, and the tickets that have not been closed by {@link #endOldest}. */
     private final List<String> order = new ArrayList<>();
     private final Deque<Ticket> running = new ArrayDeque<>();
@@ -68,6 +73,49 @@ final class WorkWindowTest {
 
         assertThat(line.admitted()).isCompleted();
         assertThat(page.admitted()).isNotDone();
+    }
+
+    /** Each page keeps its keys in memory until it has read their values, 16 at a time. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 200})
+    void fewPagesAreInMemoryWhileManyWait(int clients) {
+        Deque<Runnable> ends = new ArrayDeque<>();
+        AtomicInteger inMemory = new AtomicInteger();
+        for (int i = 0; i < 200; i++) {
+            String client = "client-" + i % clients;
+            whenAdmitted(window.request(client, PAGE, Priority.NORMAL), ends, () -> {
+                inMemory.incrementAndGet();
+                AtomicInteger readers = new AtomicInteger(16);
+                IntStream.range(0, 16).forEach(_ -> readValues(client, 10, ends,
+                        () -> inMemory.addAndGet(readers.decrementAndGet() == 0 ? -1 : 0)));
+            });
+        }
+
+        while (!ends.isEmpty()) {
+            nanos.addAndGet(DEADLINE.toNanos());
+            ends.remove().run();
+            assertThat(inMemory).hasValueLessThan(10);
+        }
+        assertThat(window.busiestClient()).isEmpty();
+    }
+
+    private void readValues(String client, int count, Deque<Runnable> ends, Runnable done) {
+        whenAdmitted(window.request(client, Cost.ofRead(), Priority.FINISHING), ends,
+                count == 1 ? done : () -> readValues(client, count - 1, ends, done));
+    }
+
+    private static void whenAdmitted(Ticket ticket, Deque<Runnable> ends, Runnable afterwards) {
+        var _ = ticket.admitted().thenRun(() -> ends.add(() -> {
+            ticket.close();
+            afterwards.run();
+        }));
+    }
+
+    @Test
+    void aQuietClientDoesNotWaitForTheValuesOfABusyOne() {
+        IntStream.range(0, 200).forEach(_ -> window.request("busy", Cost.ofRead(), Priority.FINISHING));
+
+        assertThat(request("quiet", PAGE).admitted()).isCompleted();
     }
 
     @Test
@@ -143,7 +191,7 @@ final class WorkWindowTest {
 
     @Test
     void leavesHalfOfTheConcurrentRequestsToSmallOnes() {
-        WorkWindow narrow = new WorkWindow(DEADLINE, 8, () -> distance, nanos::get);
+        WorkWindow narrow = newWindow(8);
 
         assertThat(List.of("a", "a", "a", "b", "b", "c")).extracting(
                 client -> narrow.request(client, LINE, Priority.NORMAL).admitted().isDone())
@@ -177,6 +225,11 @@ final class WorkWindowTest {
             running.remove().cancel();
         }
         return concurrency;
+    }
+
+    private WorkWindow newWindow(int maxInFlight) {
+        return new WorkWindow(DEADLINE, maxInFlight,
+                new FixedDelays(() -> distance, () -> Duration.ofNanos(nanos.get()), () -> Instant.EPOCH), nanos::get);
     }
 
     private Ticket request(String client, Cost cost) {

@@ -3,11 +3,13 @@ package io.kadmos.service.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.service.limits.Cost;
+import io.kadmos.service.limits.FixedDelays;
 import io.kadmos.service.limits.WorkWindow;
 import io.kadmos.service.limits.WorkWindow.Priority;
 import io.kadmos.service.limits.WorkWindow.Ticket;
@@ -15,7 +17,8 @@ import io.kadmos.service.store.SharedTickets.Member;
 
 final class SharedTicketsTest {
 
-    private final WorkWindow window = new WorkWindow(Duration.ofSeconds(2), 1_024, () -> Duration.ZERO, () -> 0);
+    private final WorkWindow window = new WorkWindow(Duration.ofSeconds(2), 1_024,
+            new FixedDelays(() -> Duration.ZERO, () -> Duration.ZERO, InstantSource.system()), () -> 0);
     private final SharedTickets shared = new SharedTickets();
 
     @Test
