@@ -81,8 +81,11 @@ public record TransactionService(TransactionCalls calls, PolicyEnforcer policies
                         .orElse(null));
         try (TransactionReview review = policies.reviewOf(requester.with(Queueing.Rule.NEVER), transaction)) {
             review.prepare();
-            try (Reserved<Requester> admitted = queue.enter(requester,
-                    Cost.ofTransaction(transaction.keys().size(), transaction.bytes(), transaction.mayWrite()))) {
+            Cost cost = Cost.ofTransaction(transaction.keys().size(), transaction.bytes(), transaction.mayWrite());
+            try (Reserved<Requester> admitted = queue.enter(requester, cost)) {
+                if (!cost.isSmall()) { // it may have waited
+                    authorize(requester, requester.principal().ignoringExpiry(), transaction);
+                }
                 return commitWithMemory(admitted.get(), transaction, review);
             }
         }
