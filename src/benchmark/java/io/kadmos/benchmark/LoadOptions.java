@@ -109,7 +109,7 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
                 setup, endings);
     }
 
-    private static <E extends Enum<E>> List<E> named(Class<E> type, String names) {
+    static <E extends Enum<E>> List<E> named(Class<E> type, String names) {
         return words(names).stream()
                 .map(name -> Enum.valueOf(type, name.toUpperCase(Locale.ROOT).replace('-', '_'))).toList();
     }

@@ -85,13 +85,17 @@ final class Network implements AutoCloseable {
 
     /** Lengthens the round trips between all nodes, by half of the time in each direction. */
     void delayAll(Duration roundTrip) throws IOException {
-        for (int from : ports) {
-            for (int to : ports) {
-                if (from != to) {
-                    delay(from, to, roundTrip.dividedBy(2));
-                }
+        for (int i = 0; i < ports.size(); i++) {
+            for (int earlier : ports.subList(0, i)) {
+                delayBetween(earlier, ports.get(i), roundTrip);
             }
         }
+    }
+
+    /** Lengthens the round trip between two peer ports, by half of the time in each direction. */
+    void delayBetween(int one, int other, Duration roundTrip) throws IOException {
+        delay(one, other, roundTrip.dividedBy(2));
+        delay(other, one, roundTrip.dividedBy(2));
     }
 
     private void delay(int from, int to, Duration delay) throws IOException {

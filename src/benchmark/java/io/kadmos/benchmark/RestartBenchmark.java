@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.kadmos.platform.rocksdb.OfflineCompaction;
 
@@ -19,6 +18,7 @@ public final class RestartBenchmark {
 
     private static final int NODES = 3;
     private static final int MISSED_FRACTION = 10;
+    private static final int READ_MILLIS = 8;
 
     private RestartBenchmark() {}
 
@@ -27,19 +27,12 @@ public final class RestartBenchmark {
      * stores take turns on the data that the first one has written, so the oldest version must come first.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Path library = Files.createTempFile("slow-disk", ".so");
-        try {
-            if (new ProcessBuilder("gcc", "-shared", "-fPIC", "-o", library.toString(), "src/benchmark/slow-disk.c")
-                    .inheritIO().start().waitFor() != 0) {
-                throw new IOException("slow-disk.c could not be compiled");
-            }
-            measure(LoadOptions.parse(arguments), library);
-        } finally {
-            Files.delete(library);
+        try (SlowDisk disk = SlowDisk.compile()) {
+            measure(LoadOptions.parse(arguments), disk);
         }
     }
 
-    private static void measure(List<LoadOptions> stores, Path library) throws IOException, InterruptedException {
+    private static void measure(List<LoadOptions> stores, SlowDisk disk) throws IOException, InterruptedException {
         LoadOptions first = stores.getFirst();
         Path directory = Files.createTempDirectory("kadmos-benchmark");
         try (Nodes nodes = Nodes.start(first.store(), NODES, first.java(), directory)) {
@@ -53,16 +46,17 @@ public final class RestartBenchmark {
             }
             for (int round = 0; round < first.rounds(); round++) {
                 for (LoadOptions options : stores) {
-                    restart(nodes, options, library);
+                    restart(nodes, options, disk);
                 }
             }
         }
     }
 
-    private static void restart(Nodes nodes, LoadOptions options, Path library)
+    private static void restart(Nodes nodes, LoadOptions options, SlowDisk disk)
             throws IOException, InterruptedException {
-        nodes.restartAll((places, node, java) -> Stream.concat(Stream.of("env", "LD_PRELOAD=" + library),
-                options.store().command(places, node, java).stream()).toList(), options.java());
+        nodes.restartAll(
+                (places, node, java) -> disk.slowing(options.store().command(places, node, java), READ_MILLIS, 0),
+                options.java());
         System.out.println(options.name());
         ScaleBenchmark.print(new Load(nodes.ports(), options).run(Work.MIX, Duration.ofSeconds(options.seconds())));
         for (int port : nodes.managementPorts()) {
