@@ -17,12 +17,15 @@ const { Entry, contentTypeOf, keyPath, only, prefixPath, toBytes } = require('./
 async function read(cluster, key, limits) {
   const reply = await cluster.send({ method: 'GET', path: keyPath(key), accept: [404], proof: 'Kadmos-Version',
     firstTimeout: FIRST_READ, ...limits });
-  if (reply.status !== 404) {
-    return new Entry(key, { etag: reply.header('Kadmos-Version'), contentType: reply.header('Content-Type'),
-      contentEncoding: reply.header('Content-Encoding'), expiresAt: reply.header('Kadmos-Expires-At') }, reply.body);
-  }
+  if (reply.status !== 404) return entryOf(key, reply);
   if (reply.problem().type !== '/problems/not-found') throw reply.error(); // another server's 404
   return undefined;
+}
+
+/** The entry in the response to a GET. @type {(key: string, reply: Reply) => Entry} */
+function entryOf(key, reply) {
+  return new Entry(key, { etag: reply.header('Kadmos-Version'), contentType: reply.header('Content-Type'),
+    contentEncoding: reply.header('Content-Encoding'), expiresAt: reply.header('Kadmos-Expires-At') }, reply.body);
 }
 
 /**
@@ -102,4 +105,4 @@ async function* listing(cluster, prefix, bounds, values) {
   } while (after !== undefined && isInRange(after));
 }
 
-module.exports = { encodingAfter, listing, pauseAfter, read, update, write };
+module.exports = { encodingAfter, entryOf, listing, pauseAfter, read, update, write };

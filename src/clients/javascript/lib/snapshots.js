@@ -6,6 +6,7 @@ const { FIRST_READ } = require('./cluster.js');
 const { Deadline, pause } = require('./deadline.js');
 const { KadmosError, NODE_TOO_OLD, TIMEOUT, describe, hasType, warn } = require('./errors.js');
 const { despiteRotation, tooLarge } = require('./feed.js');
+const { entryOf } = require('./keys.js');
 const { Permits } = require('./permits.js');
 const { Entry, keyPath, prefixPath } = require('./values.js');
 
@@ -28,7 +29,7 @@ class Snapshots {
   version;
   /** @type {Map<string, Entry>} */
   entries = new Map();
-  /** The values that needed a read, by ETag and key. @type {Map<string, Buffer>} */
+  /** The entries whose values needed a read, by ETag and key. @type {Map<string, Entry>} */
   large = new Map();
   stop = new AbortController();
 
@@ -131,21 +132,21 @@ class Snapshots {
       } else if ('value' in fields) {
         entries.set(key, new Entry(key, fields));
       } else {
-        const value = this.large.get(nameOf(fields)) ?? await this.read(key, fields.etag);
-        if (!value) return undefined;
-        this.large.set(nameOf(fields), value);
-        entries.set(key, new Entry(key, fields, value));
+        const entry = this.large.get(nameOf(fields)) ?? await this.read(key, fields.etag);
+        if (!entry) return undefined;
+        this.large.set(nameOf(fields), entry);
+        entries.set(key, entry);
       }
     }
     return entries;
   }
 
-  /** @type {(key: string, etag: string) => Promise<Buffer | undefined>} */
+  /** @type {(key: string, etag: string) => Promise<Entry | undefined>} */
   async read(key, etag) {
     const reply = await this.send({ method: 'GET', path: keyPath(key), headers: { 'If-Match': etag },
       accept: [404, 412], proof: 'Kadmos-Version', firstTimeout: FIRST_READ });
     if (reply.status !== 200 && reply.isFromProxy()) throw reply.error();
-    return reply.status === 200 && reply.header('Kadmos-Version') === etag ? reply.body : undefined;
+    return reply.status === 200 && reply.header('Kadmos-Version') === etag ? entryOf(key, reply) : undefined;
   }
 }
 

@@ -29,10 +29,15 @@ def read_request(key: str) -> Request:
 def read(cluster: Cluster, key: str, request: Request | None = None) -> Entry | None:
     response = cluster.send(request or read_request(key))
     if response.status != 404:
-        return entry_of(key, {name: response.headers[header] for name, header in FIELDS.items()}, response.body)
+        return entry_in(key, response)
     if response.problem().get("type") != "/problems/not-found":  # another server's 404 says nothing about the key
         raise response.error()
     return None
+
+
+def entry_in(key: str, response: Response) -> Entry:
+    """The entry in the response to a GET."""
+    return entry_of(key, {name: response.headers[header] for name, header in FIELDS.items()}, response.body)
 
 
 def write_request(method: str, path: str, headers: dict[str, str | None], body: bytes = b"") -> Request:

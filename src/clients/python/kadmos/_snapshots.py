@@ -13,7 +13,7 @@ from ._connections import Response
 from ._deadline import Deadline
 from ._errors import LOG, NODE_TOO_OLD, TimedOutError
 from ._feed import despite_rotation, too_large
-from ._keys import read_request
+from ._keys import entry_in, read_request
 from ._permits import Permits
 from ._values import Entry, Json, entry_of, prefix_path
 
@@ -36,7 +36,7 @@ class SnapshotReader:
         self.follows = False
         self.version: str | None = None  # of the last state that was returned
         self.entries: dict[str, Entry] = {}
-        self.large: dict[tuple[str, str], bytes] = {}  # the values that needed a read, by key and ETag
+        self.large: dict[tuple[str, str], Entry] = {}  # the entries whose values needed a read, by key and ETag
 
     def first(self) -> dict[str, Entry]:
         self.poll()
@@ -99,7 +99,7 @@ class SnapshotReader:
     def complete(self, keys: list[Json]) -> dict[str, Entry] | None:
         """Reads the values that the snapshot omits. Returns None if one of them has been replaced."""
         listed = {(fields["key"], fields["etag"]) for fields in keys}
-        self.large = {name: value for name, value in self.large.items() if name in listed}
+        self.large = {name: entry for name, entry in self.large.items() if name in listed}
         entries = {}
         for fields in keys:
             key, etag = name = fields["key"], fields["etag"]
@@ -107,18 +107,19 @@ class SnapshotReader:
                 entries[key] = entry_of(key, fields, too_large(key, self.max_bytes))
             elif "value" in fields:
                 entries[key] = entry_of(key, fields)
-            elif (value := self.large.get(name) or self.read(key, etag)) is not None:
-                entries[key], self.large[name] = entry_of(key, fields, value), value
+            elif (entry := self.large.get(name) or self.read(key, etag)) is not None:
+                entries[key] = self.large[name] = entry
             else:
                 return None
         return entries
 
-    def read(self, key: str, etag: str) -> bytes | None:
+    def read(self, key: str, etag: str) -> Entry | None:
         request = replace(read_request(key), headers={"If-Match": etag}, accept=[404, 412])
         response = self.cluster.send(self.prepared(request))
         if response.status != 200 and response.is_from_proxy():
             raise response.error()
-        return response.body if response.status == 200 and response.headers["Kadmos-Version"] == etag else None
+        is_listed = response.status == 200 and response.headers["Kadmos-Version"] == etag
+        return entry_in(key, response) if is_listed else None
 
 
 class SnapshotFeed:
