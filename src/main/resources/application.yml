@@ -88,7 +88,7 @@ server:
     # Maximum time to receive the request line and headers, from the first byte to the last.
     connection-timeout: 10s
     # Maximum idle time between requests. Longer than the 60 s of common load balancers, which could otherwise send a
-    # request on a connection that the node is closing.
+    # request on a connection that the node is closing. Some proxies wait longer; see docs/reference/proxies.md.
     keep-alive-timeout: 75s
     # No limit on the number of requests per connection.
     max-keep-alive-requests: -1

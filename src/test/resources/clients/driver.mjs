@@ -1,5 +1,6 @@
 // Runs the commands of ClientDriver with the JavaScript client.
 
+import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { inspect } from 'node:util';
 import { Client, KadmosError } from 'kadmos-client';
@@ -10,6 +11,8 @@ const input = async () => (await lines.next()).value;
 const show = entry => !entry ? 'absent' : entry.hasValue ? entry.text : 'omitted';
 const showAll = state => [...state].map(([key, entry]) => `${key}=${show(entry)}`).join(' ');
 const hex = bytes => Buffer.from(bytes).toString('hex');
+const describe = entry => [entry.etag, entry.contentType, entry.contentEncoding, entry.text.length,
+  createHash('sha256').update(entry.value).digest('hex')].join(' ');
 let db = newClient(), copy, latest, started;
 
 async function serve(guard) {
@@ -84,6 +87,12 @@ const run = (guard, command, key, a, b) => ({
   'close-snapshots': async () => {
     setTimeout(() => copy.close(), 200);
     return (await copy.next()).done ? 'ok' : 'changed';
+  },
+  'describe': () => db.get(key).then(describe),
+  'describe-list': () => join(db.list(key), describe),
+  'describe-snapshot': async () => describe((await db.snapshot(key)).get(key)),
+  'describe-snapshots': async () => {
+    for await (const state of db.snapshots(key)) return describe(state.get(key));
   },
   'print': async () => inspect(await db.get(key), { breakLength: Infinity, compact: true }),
   'start-puts': () => start(a, index => db.put(key + index, 'v')),

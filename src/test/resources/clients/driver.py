@@ -1,5 +1,6 @@
 """Runs the commands of ClientDriver with the Python client."""
 
+import hashlib
 import os
 import signal
 import threading
@@ -66,6 +67,10 @@ def run(guard, command, key=None, a=None, b=None):
         "snapshots": lambda: snapshots(key),
         "next-snapshot": lambda: show_all(next(source)),
         "close-snapshots": close_snapshots,
+        "describe": lambda: describe(db.get(key)),
+        "describe-list": lambda: " ".join(map(describe, db.list(key))),
+        "describe-snapshot": lambda: describe(db.snapshot(key)[key]),
+        "describe-snapshots": lambda: describe(next(db.snapshots(key))[key]),
         "print": lambda: db.get(key),
         "start-puts": lambda: start(int(a), lambda index: db.put(f"{key}{index}", "v")),
         "start-adds": lambda: start(int(a), lambda index: db.add(key)),
@@ -78,6 +83,10 @@ def run(guard, command, key=None, a=None, b=None):
 
 def show(entry):
     return "absent" if entry is None else entry.text if entry.has_value else "omitted"
+
+
+def describe(entry):
+    return f"{entry.etag} {entry.content_type} {entry.content_encoding} {hashlib.sha256(entry.value).hexdigest()}"
 
 
 def lock(key, ttl, wait, value=None):

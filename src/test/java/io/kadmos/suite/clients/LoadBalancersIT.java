@@ -13,7 +13,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,9 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.FaultyProxy;
 import io.kadmos.testing.FreePorts;
-import io.kadmos.testing.Tool;
 
-/** The documented HAProxy, nginx and Traefik without TLS. Their upstreams are different ways to one node. */
+/** The documented proxies without TLS. Their upstreams are different ways to one node. */
 @Tag("long")
 final class LoadBalancersIT {
 
@@ -49,15 +47,7 @@ final class LoadBalancersIT {
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     enum Kind {
-        HAPROXY, HAPROXY_BY_KEY, NGINX, TRAEFIK
-    }
-
-    private record Balancer(String url, Runnable stop) implements AutoCloseable {
-
-        @Override
-        public void close() {
-            stop.run();
-        }
+        HAPROXY, HAPROXY_BY_KEY, NGINX, TRAEFIK, CADDY, APACHE
     }
 
     @BeforeAll
@@ -70,7 +60,7 @@ final class LoadBalancersIT {
     @EnumSource
     void aWriteReachesAnotherNodeUnchangedWhenItsNodeIsDown(Kind kind) throws Exception {
         String value = "larger than a proxy's buffer ".repeat(2_000);
-        try (Balancer balancer = start(kind, FreePorts.draw(), nodePort, nodePort)) {
+        try (ProxyKind.Running balancer = start(kind, FreePorts.draw(), nodePort, nodePort)) {
             for (int i = 0; i < 12; i++) {
                 String path = "/kv/" + kind + "//100%25/" + i;
                 assertThat(put(balancer.url() + path, value)).isEqualTo(201);
@@ -89,7 +79,7 @@ final class LoadBalancersIT {
                 exchange.deliver();
             });
             int port = URI.create(dying.url()).getPort();
-            try (Balancer balancer = start(kind, port, port, port)) {
+            try (ProxyKind.Running balancer = start(kind, port, port, port)) {
                 deliveries.set(0); // the start of Traefik sends a request
                 assertThat(put(balancer.url() + "/kv/once", "value")).isEqualTo(502);
                 assertThat(deliveries).hasValue(1);
@@ -97,13 +87,14 @@ final class LoadBalancersIT {
         }
     }
 
+    /** Apache keeps its connection to the node open, as the manual says. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "APACHE", mode = EnumSource.Mode.EXCLUDE)
     void aWaiterThatHasLeftDoesNotGetTheLock(Kind kind) throws Exception {
         String path = "/kv/locks/" + kind;
         assertThat(node.send("LOCK", path, "holder").statusCode()).isEqualTo(200);
         int others = node.followers("wait");
-        try (Balancer balancer = start(kind, nodePort)) {
+        try (ProxyKind.Running balancer = start(kind, nodePort)) {
             URI url = URI.create(balancer.url() + path);
             try (Socket waiter = new Socket(url.getHost(), url.getPort())) {
                 waiter.getOutputStream().write(("LOCK " + url.getPath() + "?ttl=1h&wait=5m HTTP/1.1\r\n"
@@ -121,7 +112,7 @@ final class LoadBalancersIT {
         Set<String> used = ConcurrentHashMap.newKeySet();
         try (FaultyProxy first = new FaultyProxy(nodePort);
                 FaultyProxy second = new FaultyProxy(nodePort);
-                Balancer balancer = start(Kind.HAPROXY_BY_KEY, URI.create(first.url()).getPort(),
+                ProxyKind.Running balancer = start(Kind.HAPROXY_BY_KEY, URI.create(first.url()).getPort(),
                         URI.create(second.url()).getPort())) {
             List.of(first, second).forEach(upstream -> upstream.use(exchange -> {
                 used.add(upstream.url());
@@ -139,24 +130,12 @@ final class LoadBalancersIT {
         }
     }
 
-    private Balancer start(Kind kind, int... ports) throws IOException {
+    private ProxyKind.Running start(Kind kind, int... ports) throws IOException {
         List<String> addresses = IntStream.of(ports).mapToObj(port -> "127.0.0.1:" + port).toList();
-        if (kind == Kind.NGINX) {
-            Nginx nginx = new Nginx(Tool.named("nginx"), directory, ProxyConfiguration.nginx(addresses));
-            return new Balancer(nginx.documentedUrl(), nginx::close);
-        }
-        if (kind == Kind.TRAEFIK) {
-            Traefik traefik = new Traefik(directory, ProxyConfiguration.traefikSettings(),
-                    ProxyConfiguration.traefikRoutes(addresses, node.port("local.management.port")));
-            return new Balancer("http://127.0.0.1:" + traefik.port(), traefik::close);
-        }
-        // On a busy machine, a late readiness check would take all upstreams out at once.
-        String configuration = ProxyConfiguration
-                .haproxy(addresses, Collections.nCopies(ports.length, node.port("local.management.port")))
-                .replaceFirst("timeout check .*", "timeout check 1m");
-        Haproxy haproxy = new Haproxy(directory,
-                kind == Kind.HAPROXY ? configuration : ProxyConfiguration.routedByKey(configuration));
-        return new Balancer("http://127.0.0.1:" + haproxy.port(), haproxy::close);
+        int managementPort = node.port("local.management.port");
+        return kind == Kind.HAPROXY_BY_KEY
+                ? ProxyKind.HAPROXY.start(directory, addresses, managementPort, ProxyConfiguration.routingByKey())
+                : ProxyKind.valueOf(kind.name()).start(directory, addresses, managementPort, same -> same);
     }
 
     private int put(String url, String value) throws IOException, InterruptedException {

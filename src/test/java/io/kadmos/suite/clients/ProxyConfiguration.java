@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 
 import io.kadmos.testing.ManualPage;
@@ -43,8 +45,10 @@ final class ProxyConfiguration {
         return configuration.replace("default-server ", "default-server sni req.hdr(host),field(1,:) ");
     }
 
-    static String routedByKey(String haproxy) throws IOException {
-        return haproxy.replaceFirst("balance .*", Matcher.quoteReplacement(blocks("haproxy").getLast()));
+    /** The edit of HAProxy's configuration that routes writes by key. */
+    static UnaryOperator<String> routingByKey() throws IOException {
+        String lines = Matcher.quoteReplacement(blocks("haproxy").getLast());
+        return haproxy -> haproxy.replaceFirst("balance .*", lines);
     }
 
     static String traefikSettings() throws IOException {
@@ -62,6 +66,17 @@ final class ProxyConfiguration {
         return traefikRoutes(addresses, managementPort).replace("http://", "https://").replaceAll("(?m)^( *)# ", "$1")
                 .replace("/etc/traefik/proxy.pem", certificate.toString())
                 .replace("/etc/traefik/ca.crt", ca.toString());
+    }
+
+    /** Readiness checks get more time, as for Traefik. */
+    static String caddy(List<String> addresses, int managementPort) throws IOException {
+        return withNodes(blocks("caddyfile").getFirst(), addresses)
+                .replace("health_port 9080", "health_port " + managementPort)
+                .replace("health_timeout 2s", "health_timeout 1m");
+    }
+
+    static String apache(List<String> addresses) throws IOException {
+        return withNodes(blocks("apache").getFirst(), addresses);
     }
 
     private static List<String> traefikBlocks() throws IOException {
@@ -87,7 +102,7 @@ final class ProxyConfiguration {
     private static List<String> blocks(String proxy) throws IOException {
         List<String> blocks = ManualPage.blocks(Files.readString(Path.of("docs/reference/proxies.md")), proxy);
         assertThat(blocks).as("the configuration of %s, and its options", proxy)
-                .hasSize(proxy.equals("haproxy") ? 3 : 2);
+                .hasSize(Map.of("haproxy", 3, "nginx", 2).getOrDefault(proxy, 1));
         return blocks;
     }
 }
