@@ -227,6 +227,13 @@
             <artifactId>playwright</artifactId>
             <version>${playwright.version}</version>
             <scope>test</scope>
+            <exclusions>
+                <!-- 200 MB of Node.js for five platforms. The tests use the Node.js on the PATH. -->
+                <exclusion>
+                    <groupId>com.microsoft.playwright</groupId>
+                    <artifactId>driver-bundle</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <!-- The console's tests use only the script axe.min.js from this jar. -->
         <dependency>

@@ -40,8 +40,8 @@ public final class Browser implements AutoCloseable, TestExecutionExceptionHandl
     private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
     private Browser(Tool tool) {
-        playwright = Playwright.create(
-                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        playwright = Playwright.create(new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD",
+                "1", "PLAYWRIGHT_NODEJS_PATH", Tool.named("node").path().toString())));
         chromium = playwright.chromium().launch(new BrowserType.LaunchOptions().setExecutablePath(tool.path())
                 .setHeadless(true).setArgs(FLAGS));
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
