@@ -48,12 +48,17 @@ final class ManualIT {
             shell.send(prelude(directory));
             shell.run(tutorial.subList(0, tutorial.size() - 1));
             shell.run(api);
+            shell.run(ManualStep.in(section("docs/reference/http.md", "Listing the newest keys first")));
             shell.run(ManualStep.of("docs/reference/coordination.md"));
             List<ManualStep> client = ManualStep.of("docs/cli.md");
             shell.run(client.subList(1, client.size())); // the prelude defines the function of the first step
             shell.run(ManualStep.of("docs/reference/backup.md"));
             shell.run(List.of(tutorial.getLast())); // stops the cluster
         }
+    }
+
+    private static String section(String page, String heading) throws IOException {
+        return Files.readString(Path.of(page)).split("# " + heading + "\n", 2)[1].split("\n##", 2)[0];
     }
 
     /** Moves the default ports, keeps the nodes on loopback, and makes them start quickly and tolerate slowness. */
