@@ -55,7 +55,6 @@
         <archunit.version>1.5.1</archunit.version>
         <jimfs.version>1.3.2</jimfs.version>
         <sardine.version>5.13</sardine.version>
-        <helm-java.version>0.0.21</helm-java.version>
         <kubernetes-client.version>27.0.1</kubernetes-client.version>
 
         <license-plugin.version>2.9.0</license-plugin.version>
@@ -251,12 +250,6 @@
         <dependency>
             <groupId>org.testcontainers</groupId>
             <artifactId>testcontainers-junit-jupiter</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.marcnuri.helm-java</groupId>
-            <artifactId>helm-java</artifactId>
-            <version>${helm-java.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -1026,24 +1019,6 @@
                     </plugin>
                 </plugins>
             </build>
-        </profile>
-        <!-- The POM of helm-java expects the name arm64, which Java does not report on Linux. -->
-        <profile>
-            <id>linux-arm64</id>
-            <activation>
-                <os>
-                    <name>Linux</name>
-                    <arch>aarch64</arch>
-                </os>
-            </activation>
-            <dependencies>
-                <dependency>
-                    <groupId>com.marcnuri.helm-java</groupId>
-                    <artifactId>linux-arm64</artifactId>
-                    <version>${helm-java.version}</version>
-                    <scope>test</scope>
-                </dependency>
-            </dependencies>
         </profile>
         <!-- A test that is selected by name runs regardless of its tags, and prints to the console. -->
         <profile>

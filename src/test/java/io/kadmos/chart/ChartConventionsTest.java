@@ -2,7 +2,6 @@ package io.kadmos.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.marcnuri.helm.TemplateCommand;
 import io.kubernetes.client.custom.Quantity;
 import io.kubernetes.client.openapi.models.V1EnvVar;
 import io.kubernetes.client.openapi.models.V1LocalObjectReference;
@@ -185,7 +184,7 @@ final class ChartConventionsTest {
     private RenderedChart render(String values) throws IOException {
         Path chart = directory.resolve("chart");
         RenderedChart.copyWithTestPod(chart);
-        TemplateCommand command = RenderedChart.command(chart)
+        HelmTemplate command = RenderedChart.command(chart)
                 .withValuesFile(Files.writeString(directory.resolve("given.yaml"), values));
         assertThat(ManifestFaults.of(command.call(), false)).isEmpty();
         return RenderedChart.render(command);

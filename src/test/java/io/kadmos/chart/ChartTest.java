@@ -3,8 +3,6 @@ package io.kadmos.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.marcnuri.helm.Helm;
-import com.marcnuri.helm.LintResult;
 import io.kubernetes.client.common.KubernetesObject;
 import io.kubernetes.client.custom.Quantity;
 import io.kubernetes.client.openapi.models.V1Container;
@@ -48,9 +46,9 @@ final class ChartTest {
     private static final Duration CLOSING = Duration.ofSeconds(60);
 
     @Test
-    void passesTheStrictestLint() {
-        LintResult result = new Helm(RenderedChart.CHART).lint().strict().call();
-        assertThat(result.isFailed()).as(() -> result.getMessages().toString()).isFalse();
+    void passesTheStrictestLint() throws Exception {
+        assertThat(HelmTemplate.helm().run("lint", "--strict", RenderedChart.CHART.toString()).succeeded())
+                .contains("0 chart(s) failed");
     }
 
     @ParameterizedTest
@@ -69,8 +67,8 @@ final class ChartTest {
 
     @Test
     void rejectsAnUnsupportedKubernetesVersion() {
-        assertThatThrownBy(() -> new Helm(RenderedChart.CHART).template().call())
-                .hasMessageContaining("requires kubeVersion: >=1.30.0-0").hasMessageContaining("v1.20.0");
+        assertThatThrownBy(() -> RenderedChart.onKubernetes("v1.29.0"))
+                .hasMessageContaining("requires kubeVersion: >=1.30.0-0").hasMessageContaining("v1.29.0");
     }
 
     /** Helm parses a value that consists of digits as a number. */
@@ -196,16 +194,16 @@ final class ChartTest {
     }
 
     @Test
-    void readsTheZoneFromThePodLabelFromKubernetes135On(@TempDir Path directory) throws IOException {
-        RenderedChart chart = RenderedChart.onKubernetes("v1.35.0-gke.1", directory);
+    void readsTheZoneFromThePodLabelFromKubernetes135On() throws IOException {
+        RenderedChart chart = RenderedChart.onKubernetes("v1.35.0-gke.1");
         assertThat(chart.setting("KADMOS_NODE_ZONE")).isEqualTo("metadata.labels['topology.kubernetes.io/zone']");
         assertThat(chart.hasSetting("KADMOS_KUBERNETES_ZONESERVICE")).isFalse();
         assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(3);
     }
 
     @Test
-    void readsTheZoneFromEndpointSlicesOnEarlierVersions(@TempDir Path directory) throws IOException {
-        RenderedChart chart = RenderedChart.onKubernetes("v1.30.0", directory);
+    void readsTheZoneFromEndpointSlicesOnEarlierVersions() throws IOException {
+        RenderedChart chart = RenderedChart.onKubernetes("v1.30.0");
         assertThat(chart.setting("KADMOS_KUBERNETES_ZONESERVICE")).isEqualTo("kadmos-headless");
         assertThat(chart.setting("KADMOS_KUBERNETES_NODENAME")).isEqualTo("spec.nodeName");
         assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(4).contains(new V1PolicyRule()

@@ -2,7 +2,6 @@ package io.kadmos.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.marcnuri.helm.TemplateCommand;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,7 +100,7 @@ final class ChartUpgradeTest {
                 metadata: { name: notes }
                 data: { text: {{ include (print .Template.BasePath "/NOTES.txt") . | toJson }} }
                 """);
-        TemplateCommand command = RenderedChart.command(chart);
+        HelmTemplate command = RenderedChart.command(chart);
         values.forEach(command::set);
         return Objects.toString(RenderedChart.render(command).one(V1ConfigMap.class, "notes").getData());
     }
@@ -110,7 +109,7 @@ final class ChartUpgradeTest {
      * The manifests without the probes' grace period. Version 0.1.0 sets no such period, and its pod grace period of
      * five minutes is short enough.
      */
-    private static List<String> comparable(TemplateCommand command) {
+    private static List<String> comparable(HelmTemplate command) throws IOException {
         return command.call().lines().filter(line -> !line.matches(" +terminationGracePeriodSeconds: 60")).toList();
     }
 }

@@ -2,7 +2,6 @@ package io.kadmos.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.marcnuri.helm.Helm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,10 +57,9 @@ final class GeneratedValuesTest {
         Tool.named("tar").run("-xzf", ReleasedFiles.oldestFirst(VALUES.resolve("packages")).getLast().toString(), "-C",
                 Files.createDirectories(directory.resolve("released/charts")).toString()).succeeded();
         for (String version : List.of("current", "released")) {
-            // The library omits hooks, and assumes an old Kubernetes version.
+            // Turns the hooks into ordinary objects, so that they are rendered.
             replace(chart(version).resolve("templates/_jobs.tpl"), "helm.sh/hook(?=\")", "events");
             replace(chart(version).resolve("templates/tests/smoke.yaml"), "helm.sh/hook(?=[:\"])", "events");
-            replace(chart(version).resolve("Chart.yaml"), "kubeVersion: .*", "");
             Files.writeString(directory.resolve(version).resolve("Chart.yaml"), """
                     {apiVersion: v2, name: parent, version: 1.0.0,
                      dependencies: [{name: kadmos, version: '*', condition: kadmos.enabled}]}
@@ -144,8 +142,7 @@ final class GeneratedValuesTest {
 
     private Result render(String version, Position position, ObjectNode values, String name) throws IOException {
         Path parent = directory.resolve(version);
-        Helm helm = new Helm(position == Position.ALONE ? chart(version) : parent);
-        var command = helm.template().withName(name).withNamespace(name);
+        HelmTemplate command = new HelmTemplate(position == Position.ALONE ? chart(version) : parent, name, name);
         if (position == Position.ALONE) {
             command.withValuesFile(Files.writeString(directory.resolve("given.yaml"), values.toString()));
         } else {

@@ -1,7 +1,5 @@
 package io.kadmos.chart;
 
-import com.marcnuri.helm.Helm;
-import com.marcnuri.helm.TemplateCommand;
 import io.kubernetes.client.common.KubernetesObject;
 import io.kubernetes.client.openapi.models.V1Container;
 import io.kubernetes.client.openapi.models.V1EnvVar;
@@ -10,7 +8,6 @@ import io.kubernetes.client.openapi.models.V1PodSpec;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import io.kubernetes.client.util.Yaml;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +28,6 @@ import org.springframework.util.FileSystemUtils;
 record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> customObjects) {
 
     static final Path CHART = Path.of("charts", "kadmos");
-    private static final Path COPY = copy();
     static final String RELEASE = "kadmos";
     static final String NAMESPACE = "prod";
 
@@ -45,27 +41,20 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
         return render(commandWith(file));
     }
 
-    static TemplateCommand commandWith(String file) {
+    static HelmTemplate commandWith(String file) {
         return command().withValuesFile(VALUES.resolve(file));
     }
 
     /** Renders the chart with individual values, whose keys use the syntax of {@code --set}. */
     static RenderedChart of(Map<String, ?> values) throws IOException {
-        TemplateCommand command = command();
+        HelmTemplate command = command();
         values.forEach(command::set);
         return render(command);
     }
 
-    /**
-     * Renders the defaults from a copy of the chart that assumes a version of Kubernetes. The library's own option for
-     * the version would make {@code lookup} contact a cluster.
-     */
-    static RenderedChart onKubernetes(String version, Path copy) throws IOException {
-        copyTo(copy);
-        Path helpers = copy.resolve("templates").resolve("_helpers.tpl");
-        Files.writeString(helpers,
-                Files.readString(helpers).replace(" .Capabilities.KubeVersion.Version", " \"" + version + "\""));
-        return render(command(copy));
+    /** Renders the defaults for a version of Kubernetes. */
+    static RenderedChart onKubernetes(String version) throws IOException {
+        return render(command().onKubernetes(version));
     }
 
     /** Renders the defaults from a copy of the chart in which the {@code helm test} pod is an ordinary pod. */
@@ -80,43 +69,29 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
         Files.writeString(test, Files.readString(test).replace("\"helm.sh/hook\"", "\"events\""));
     }
 
-    /** Renders a copy of the chart in which the hooks are ordinary objects. The library omits hooks. */
+    /** Renders a copy of the chart in which the hooks are ordinary objects. */
     static RenderedChart withHooks(Path copy, Map<String, ?> values) throws IOException {
         copyTo(copy);
         Path jobs = copy.resolve("templates").resolve("_jobs.tpl");
         Files.writeString(jobs, Files.readString(jobs).replace("\"helm.sh/hook\"", "\"events\""));
-        TemplateCommand command = command(copy);
+        HelmTemplate command = command(copy);
         values.forEach(command::set);
         return render(command);
     }
 
-    private static TemplateCommand command() {
-        return command(COPY);
+    private static HelmTemplate command() {
+        return command(CHART);
     }
 
-    private static Path copy() {
-        try {
-            Path copy = Path.of("target", "chart");
-            FileSystemUtils.deleteRecursively(copy);
-            copyTo(copy);
-            return copy;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Without a cluster, Helm assumes an older Kubernetes version than the chart requires. */
     static void copyTo(Path copy) throws IOException {
         FileSystemUtils.copyRecursively(CHART, copy);
-        Path chart = copy.resolve("Chart.yaml");
-        Files.writeString(chart, Files.readString(chart).replaceFirst("(?m)^kubeVersion: .*$", ""));
     }
 
-    static TemplateCommand command(Path chart) {
-        return new Helm(chart).template().withName(RELEASE).withNamespace(NAMESPACE);
+    static HelmTemplate command(Path chart) {
+        return new HelmTemplate(chart, RELEASE, NAMESPACE);
     }
 
-    static RenderedChart render(TemplateCommand command) throws IOException {
+    static RenderedChart render(HelmTemplate command) throws IOException {
         List<KubernetesObject> objects = new ArrayList<>();
         List<Map<String, Object>> customObjects = new ArrayList<>();
         for (String document : BETWEEN_DOCUMENTS.splitAsStream(command.call()).toList()) {
