@@ -41,6 +41,10 @@
         <vertx.version>5.2.5</vertx.version>
         <!-- Newer than the version that Spring Boot manages; no Spring Boot component uses it here. -->
         <opentelemetry.version>1.69.1</opentelemetry.version>
+        <!-- Later patches of the versions that Spring Boot manages. Remove each once Spring Boot has caught up. -->
+        <logback.version>1.6.10</logback.version>
+        <jackson-bom.version>3.1.10</jackson-bom.version>
+        <jackson-2-bom.version>2.21.10</jackson-2-bom.version>
         <rocksdb.version>11.14.0</rocksdb.version>
         <conscrypt.version>2.10.0</conscrypt.version>
 
@@ -57,6 +61,7 @@
         <sardine.version>5.13</sardine.version>
         <kubernetes-client.version>27.0.1</kubernetes-client.version>
 
+        <build-helper-maven-plugin.version>3.9.0</build-helper-maven-plugin.version>
         <license-plugin.version>2.9.0</license-plugin.version>
         <exec-plugin.version>3.8.0</exec-plugin.version>
         <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
