@@ -175,7 +175,7 @@ abstract class ClientPrefixScenarios extends ClientFailoverScenarios {
 
     @Test
     void aNodeThatRejectsOrIgnoresSnapshotsIsSkipped() throws Exception {
-        String rejecting = startRelease();
+        String rejecting = startRelease("0.5.0");
         inEachLanguage(it -> {
             String old = rejecting + ","
                     + it.proxy(0, exchange -> exchange.replace("consistency=snapshot&", "").forward()).url();
