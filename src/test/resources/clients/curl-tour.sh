@@ -149,8 +149,10 @@ has_keys_of_batch() {
     sed "s#/sized/#/$1/#" sized.ndjson | cmp - stored || fail "$1 has other keys or values; $(wc -l < stored) keys"
 }
 
+# A node runs one export and one import at a time, so concurrent tours take turns.
 imports() {
-    send export 200 --retry 100 --retry-delay 1 "$URL/cluster/export?prefix=$PREFIX/sized/" # a node runs one at a time
+    flock 9
+    send export 200 --retry 10 "$URL/cluster/export?prefix=$PREFIX/sized/"
     sed 's#/sized/#/imported/#' body > first.ndjson
     sed 's#/sized/#/imported-in-chunks/#' body > second.ndjson
     request import 200 "${lines[@]}" --data-binary @first.ndjson "$URL/cluster/import"
@@ -158,7 +160,7 @@ imports() {
         "$URL/cluster/import"
     has_keys_of_batch imported
     has_keys_of_batch imported-in-chunks
-}
+} 9> ../imports.lock
 
 # long_polls NAME URL: the URL must name the key "watched/a" or its snapshot, and end with "?" or "&".
 long_polls() {
