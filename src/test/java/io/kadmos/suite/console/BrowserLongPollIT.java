@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ final class BrowserLongPollIT {
     private final AtomicBoolean isDown = new AtomicBoolean();
     private final AtomicBoolean endsWait = new AtomicBoolean();
     private final AtomicInteger conditions = new AtomicInteger();
+    private final List<String> firstConditions = new CopyOnWriteArrayList<>();
 
     @Test
     void theExampleShowsEachStateOnceAndRestsInBetween() throws Exception {
@@ -53,9 +55,12 @@ final class BrowserLongPollIT {
             awaitShown(tab, "absent", "red");
             await("the poll after a 304").atMost(Duration.ofMinutes(1)).until(() -> conditions.get() == 2);
 
-            tab.reload();
-            awaitShown(tab, "red");
-            await().atMost(Duration.ofMinutes(1)).until(() -> conditions.get() == 3);
+            for (int polls : List.of(3, 4)) { // at the second reload, the browser could have cached the first response
+                tab.reload();
+                awaitShown(tab, "red");
+                await().atMost(Duration.ofMinutes(1)).until(() -> conditions.get() >= polls);
+                assertThat(firstConditions).as("the ETags that the browser has added").containsOnly("");
+            }
             isDown.set(true);
             node.put("/kv/color", "green");
             awaitShown(tab, "red", "green");
@@ -72,6 +77,9 @@ final class BrowserLongPollIT {
         } else if (isDown.getAndSet(false)) {
             exchange.respond(502, "text/html", "Bad Gateway");
         } else {
+            if (exchange.is("wait=0s")) {
+                firstConditions.add(exchange.header("If-None-Match"));
+            }
             boolean hasCondition = !exchange.header("If-None-Match").isEmpty();
             String wait = hasCondition && endsWait.getAndSet(false) ? "wait=0s" : "wait=5m";
             conditions.addAndGet(hasCondition ? 1 : 0);
