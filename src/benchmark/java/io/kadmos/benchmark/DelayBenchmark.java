@@ -21,7 +21,6 @@ public final class DelayBenchmark {
     private static final List<String> JAVA = List.of("-Xmx512m");
     private static final int THIRD = 2;
     private static final int KEYS = 16;
-    private static final int PREFIXES = 1_000;
     private static final int SYNC_MILLIS = 50;
     private static final int READ_MILLIS = 30;
     private static final Duration FAR = Duration.ofMillis(300);
@@ -52,10 +51,11 @@ public final class DelayBenchmark {
     private final List<Double> rates = new ArrayList<>();
     private final LongAdder failures = new LongAdder();
 
-    private DelayBenchmark(Store store, Cause cause) throws IOException, InterruptedException {
+    private DelayBenchmark(Store store, Cause cause, SlowDisk disk) throws IOException, InterruptedException {
         this.store = store;
         this.cause = cause;
-        this.nodes = Nodes.start(store, 3, JAVA, Files.createTempDirectory("kadmos-benchmark"));
+        this.nodes = Nodes.start(store, (places, node, java) -> disk.slowing(store.command(places, node, java), 0,
+                cause == Cause.SLOW_SYNCS ? SYNC_MILLIS : 0), 3, JAVA, Files.createTempDirectory("kadmos-benchmark"));
     }
 
     /** Prints each round, and then the median rate and all failures. */
@@ -65,7 +65,7 @@ public final class DelayBenchmark {
                 List<DelayBenchmark> clusters = new ArrayList<>();
                 try {
                     for (Store store : LoadOptions.named(Store.class, arguments[0])) {
-                        clusters.add(new DelayBenchmark(store, cause));
+                        clusters.add(new DelayBenchmark(store, cause, disk));
                     }
                     compare(clusters, disk, Integer.parseInt(arguments[2]),
                             Duration.ofSeconds(Long.parseLong(arguments[3])));
@@ -96,8 +96,12 @@ public final class DelayBenchmark {
 
     /** The restart empties the caches, and makes the nodes forget their short round trips. */
     private void prepare(SlowDisk disk, Network network) throws IOException, InterruptedException {
-        if (cause != Cause.SLOW_SYNCS) {
-            new BulkWriter(nodes.ports()).put(PREFIXES * KEYS, i -> "p/" + i / KEYS + "/" + i % KEYS);
+        if (cause == Cause.SLOW_SYNCS) {
+            return;
+        }
+        new BulkWriter(nodes.ports()).put(prefixes() * KEYS, i -> "p/" + i / KEYS + "/" + i % KEYS);
+        if (cause == Cause.FROZEN_THIRD || cause == Cause.DEAD_THIRD) {
+            return;
         }
         if (cause == Cause.FAR_PAGES || cause == Cause.FAR_SNAPSHOTS) {
             for (int near : nodes.peerPorts().subList(0, THIRD)) {
@@ -108,8 +112,13 @@ public final class DelayBenchmark {
             boolean isSlowThird = cause == Cause.SLOW_THIRD && node == THIRD;
             return disk.slowing(store.command(places, node, java),
                     isSlowThird || cause == Cause.SLOW_READS ? READ_MILLIS : 0,
-                    isSlowThird || cause == Cause.SLOW_SYNCS ? SYNC_MILLIS : 0);
+                    isSlowThird ? SYNC_MILLIS : 0);
         }, JAVA);
+    }
+
+    /** Slow reads need more keys than the rounds load into the caches. */
+    private int prefixes() {
+        return cause == Cause.SLOW_READS || cause == Cause.SLOW_THIRD ? 3_000 : 100;
     }
 
     private void measure(Duration duration) throws IOException, InterruptedException {
@@ -133,7 +142,7 @@ public final class DelayBenchmark {
     }
 
     private Store.Request request(int connection) {
-        String page = "/kv/?values&prefix=p/" + sent.getAndIncrement() % PREFIXES + "/";
+        String page = "/kv/?values&prefix=p/" + sent.getAndIncrement() % prefixes() + "/";
         return switch (cause) {
             case SLOW_SYNCS -> ExpensiveWork.post("/txn",
                     IntStream.range(0, KEYS)
