@@ -280,11 +280,11 @@ final class Proposal {
     }
 
     /**
-     * Whether the record that this round proposes discards a value because a member has no row for the key. A blind
-     * write would have replaced the value anyway.
+     * Whether the record that this round proposes discards a value because a member has no row for the key. A plain
+     * put or delete would have replaced the value anyway.
      */
     boolean discardsValue() {
-        return !operation.isBlindWrite() && promises().discardValue(ballot.epoch());
+        return !operation.ignoresOldValue() && promises().discardValue(ballot.epoch());
     }
 
     /** Processes a member's response to ACCEPT. */

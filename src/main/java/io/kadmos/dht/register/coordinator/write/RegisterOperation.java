@@ -47,7 +47,7 @@ public sealed interface RegisterOperation
     }
 
     /** Whether the operation replaces any value without depending on it, as a put or delete without conditions does. */
-    default boolean isBlindWrite() {
+    default boolean ignoresOldValue() {
         return false;
     }
 
