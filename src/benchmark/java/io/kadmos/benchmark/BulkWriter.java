@@ -60,7 +60,8 @@ record BulkWriter(List<Integer> ports, int clients) {
                         .collect(Collectors.joining()).getBytes(StandardCharsets.US_ASCII)));
     }
 
-    private void send(int count, IntFunction<Store.Request> requests) throws InterruptedException {
+    /** Sends numbered requests, each until it succeeds. */
+    void send(int count, IntFunction<Store.Request> requests) throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
         int repeated = Load.sideBySide(clients, each -> () -> {
             int repeats = 0;
@@ -79,7 +80,8 @@ record BulkWriter(List<Integer> ports, int clients) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Client.Answer response = client.ask(request);
             failure = new String(response.body(), StandardCharsets.US_ASCII).lines()
-                    .filter(line -> !line.contains("\"status\":20")).findFirst().orElse("");
+                    .filter(line -> request.path().equals("/kv/") && !line.contains("\"status\":20")).findFirst()
+                    .orElse("");
             if (response.status() < FIRST_ERROR && failure.isEmpty()) {
                 return attempt;
             }

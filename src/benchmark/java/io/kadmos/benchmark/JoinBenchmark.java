@@ -73,14 +73,20 @@ public final class JoinBenchmark {
     static void join(Nodes nodes, List<String> java) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
         nodes.join(java);
-        for (int settled = 0; settled < SETTLED_POLLS; settled = isSettled(nodes) ? settled + 1 : 0) {
+        awaitSettled(nodes, SETTLED_POLLS);
+        System.out.printf("joined in %d s; %s%n", since(beganNanos).minus(POLL.multipliedBy(SETTLED_POLLS)).toSeconds(),
+                pauses(nodes));
+    }
+
+    /** Waits until the new node has slots, and this many polls in succession find that none is moving. */
+    static void awaitSettled(Nodes nodes, int polls) throws IOException, InterruptedException {
+        long beganNanos = System.nanoTime();
+        for (int settled = 0; settled < polls; settled = isSettled(nodes) ? settled + 1 : 0) {
             if (since(beganNanos).compareTo(PATIENCE) > 0) {
                 throw new IOException("the join did not finish within " + PATIENCE);
             }
             Thread.sleep(POLL);
         }
-        System.out.printf("joined in %d s; %s%n", since(beganNanos).minus(POLL.multipliedBy(SETTLED_POLLS)).toSeconds(),
-                pauses(nodes));
     }
 
     private static Duration since(long nanos) {

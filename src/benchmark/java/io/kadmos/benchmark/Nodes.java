@@ -102,6 +102,10 @@ final class Nodes implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log)).start());
     }
 
+    Store.Places places() {
+        return places;
+    }
+
     /** The client ports. */
     List<Integer> ports() {
         return places.clients();
@@ -125,6 +129,12 @@ final class Nodes implements AutoCloseable {
         kill(processes.size() - 1);
     }
 
+    /** Kills the last node, and deletes its data directory. */
+    void killAndEmptyLast() throws IOException {
+        processes.getLast().destroyForcibly().onExit().join();
+        delete(places.data(processes.size() - 1));
+    }
+
     void kill(int node) {
         processes.get(node).destroyForcibly();
     }
@@ -144,8 +154,13 @@ final class Nodes implements AutoCloseable {
 
     /** Starts the last node again after it was killed, and returns when it is ready. */
     void restartLast(List<String> java) throws IOException, InterruptedException {
+        restartLast(launcher, java);
+    }
+
+    /** Like the other {@code restartLast}, with another command line. */
+    void restartLast(Launcher other, List<String> java) throws IOException, InterruptedException {
         processes.removeLast().waitFor();
-        launch(launcher.command(places, processes.size(), java));
+        launch(other.command(places, processes.size(), java));
         awaitReady();
     }
 
@@ -188,7 +203,12 @@ final class Nodes implements AutoCloseable {
     public void close() throws IOException {
         places.clients().forEach(GrpcConnection::disconnect);
         killAll();
-        try (Stream<Path> files = Files.walk(places.directory())) {
+        delete(places.directory());
+    }
+
+    /** Deletes a directory with its contents. */
+    static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder()).forEach(file -> {
                 try {
                     Files.delete(file);
