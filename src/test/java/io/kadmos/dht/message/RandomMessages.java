@@ -48,6 +48,7 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.status.RoutingReport;
 
 /** Generates valid messages of every type with random contents, including sizes at their limits. */
+@SuppressWarnings("checkstyle:RegexpSingleline") // one generator for each message, which share their parts
 public final class RandomMessages {
 
     private final RandomGenerator random;
@@ -66,6 +67,11 @@ public final class RandomMessages {
         all.addAll(responses());
         all.addAll(List.of(new Response.WritesHeld(random.nextLong(), maybe(() -> list(500, this::where))),
                 new Response.DifferingSegments(random.nextBoolean(), segments()),
+                new Request.ScanRecords(where(), random.nextBoolean() ? key() : null),
+                new Response.RecordsScanned(list(4, () -> new KeyedRecord(key(), stored())), random.nextBoolean()),
+                new Request.PrepareAll(list(20, () -> new Request.Prepare(where(), key(), ballot(), bodies()))),
+                new Request.AcceptAll(list(4, () -> new Request.Accept(where(), key(), stored()))),
+                new Response.Granted(list(20, random::nextBoolean)),
                 new Request.CheckReplicas(id()), new Response.ReplicasChecked(list(500, this::where)),
                 new Response.SnapshotKept(), new Response.SnapshotListed(
                         list(4, () -> new SnapshotRow(key(), ballot(), maybe(this::stored))), maybe(this::key))));

@@ -23,7 +23,8 @@ final class TypeNamesTest {
                         "1c ask-release", "1d ask-view", "1e end-round", "1f verify-row", "20 report-storage",
                         "21 check-uploads", "22 report-usage", "23 report-reads", "24 accept-if", "25 hold-writes",
                         "26 keep-snapshot", "27 drop-snapshot", "28 list-snapshot", "29 query-snapshot",
-                        "2a compare-segments", "2b list-segments", "2c check-replicas");
+                        "2a compare-segments", "2b list-segments", "2c check-replicas", "2d scan-records",
+                        "2e prepare-all", "2f accept-all");
     }
 
     @Test
@@ -36,7 +37,8 @@ final class TypeNamesTest {
                         "95 surveyed", "96 disks-given-up", "97 path-probed", "98 salvaged-rows", "99 slots-listed",
                         "9a keys-listed", "9b keys-changed", "9c released", "9d view", "9e round-ended", "9f storage",
                         "a0 downloading", "a1 usage", "a2 reads-recorded", "a3 writes-held", "a4 snapshot-kept",
-                        "a5 snapshot-listed", "a6 differing-segments", "a7 replicas-checked", "e0 outbid",
+                        "a5 snapshot-listed", "a6 differing-segments", "a7 replicas-checked", "a8 records-scanned",
+                        "a9 granted", "e0 outbid",
                         "e1 wrong-epoch", "e2 not-active", "e3 damaged", "e5 busy", "e6 unsupported",
                         "e7 declined");
     }

@@ -157,11 +157,10 @@ class ExtremeNumbersTest {
                 new Configuration(2, members));
         SlotTransition reported = new SlotTransition(SLOT, next);
         Member outsider = new Member(Id.ofNode(Cluster.NAME, "insider"), new DiskId(1, 2));
-        return Stream.of(
-                new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
-                        Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().bootstrapRecord().clusterId(),
-                        NodeState.ACTIVE, now() >>> 16, "x", 7, false,
-                        new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE))),
+        return Stream.of(new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
+                Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().bootstrapRecord().clusterId(),
+                NodeState.ACTIVE, now() >>> 16, "x", 7, false,
+                new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE))),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeBootstrap(members.getFirst().disk(), three.cluster().names(), 3, 4),
@@ -190,13 +189,14 @@ class ExtremeNumbersTest {
                 new Request.ReportReads(List.of(0x0102030405060708L)),
                 new Request.CheckUploads(List.of(new UploadId(new Version(1, 2), 3).recordKey()),
                         List.of(outsider.node())),
-                new Request.AskRelease(new DiskId(1, 2)),
+                new Request.AskRelease(new DiskId(1, 2)), new Request.ForceRemoveDisks(List.of(outsider)),
                 new Request.AskView(-1), new Request.HoldWrites(1), new Request.KeepSnapshot(1),
-                new Request.CheckReplicas(Id.ZERO),
+                new Request.CheckReplicas(Id.ZERO), new Request.ScanRecords(WHERE, KEY),
+                new Request.PrepareAll(List.of(new Request.Prepare(WHERE, KEY, ballot, BodyInclusion.ALWAYS))),
+                new Request.AcceptAll(List.of(new Request.Accept(WHERE, KEY, record))),
                 new Request.DropSnapshot(1), new Request.ListSnapshot(1, SLOT, KEY, "", true),
                 new Request.CompareSegments(reported, List.of(1L)),
                 new Request.ListSegments(reported, Segments.matching(i -> i == 9), KEY),
-                new Request.QuerySnapshot(1, KEY, BodyInclusion.ALWAYS),
-                new Request.ForceRemoveDisks(List.of(outsider)));
+                new Request.QuerySnapshot(1, KEY, BodyInclusion.ALWAYS));
     }
 }
