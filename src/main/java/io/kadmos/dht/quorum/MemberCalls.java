@@ -39,6 +39,11 @@ public final class MemberCalls {
         return contacts.apply(member.node()).isPresent();
     }
 
+    /** The lowest recent round trip to a member; zero while that is unknown. */
+    public Duration lowestRoundTrip(Member member) {
+        return rpc.lowestRoundTrip(member.node());
+    }
+
     /**
      * Requests the rows of a slot, batched with other listing requests for the same member. Completes like
      * {@link #ask}, but within twice the timeout, because a request that does not fit into the batched response is

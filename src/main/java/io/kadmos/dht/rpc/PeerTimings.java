@@ -74,8 +74,13 @@ final class PeerTimings {
     /** Whether the peer has many calls to answer and still accepts records; see {@link Rpc#isBusy}. */
     boolean isBusy(Id id, long nowNanos) {
         PeerTiming peer = known.get(id);
-        return peer != null && peer.inFlight() >= RpcClient.MAX_IN_FLIGHT_PER_PEER / 2
-                && nowNanos - peer.progressNanos() < STALLED_NANOS;
+        return peer != null && peer.inFlight() >= RpcClient.MAX_IN_FLIGHT_PER_PEER / 2 && !isStalled(id, nowNanos);
+    }
+
+    /** Whether the peer has had open calls for a while, and has accepted no record meanwhile. */
+    boolean isStalled(Id id, long nowNanos) {
+        PeerTiming peer = known.get(id);
+        return peer != null && peer.inFlight() > 0 && nowNanos - peer.progressNanos() >= STALLED_NANOS;
     }
 
     /**

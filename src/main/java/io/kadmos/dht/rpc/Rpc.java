@@ -126,6 +126,7 @@ public final class Rpc implements Caller, HandlerRegistry {
     }
 
     /** The lowest round trip to a peer in the last minutes; zero to this node itself, and before the first response. */
+    @Override
     public Duration lowestRoundTrip(Id peer) {
         return client.lowestRoundTrip(peer);
     }
@@ -159,6 +160,11 @@ public final class Rpc implements Caller, HandlerRegistry {
     /** Whether half of the calls that a peer may have are in flight, and it has accepted a record within a second. */
     public boolean isBusy(Id peer) {
         return client.isBusy(peer);
+    }
+
+    /** Whether a peer has had open calls for a second, and has accepted no record meanwhile. */
+    public boolean isStalled(Id peer) {
+        return client.isStalled(peer);
     }
 
     /** How long to wait for a peer's response to a small request. */

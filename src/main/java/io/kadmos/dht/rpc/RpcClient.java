@@ -161,6 +161,10 @@ final class RpcClient {
         return Duration.ofNanos(peer.equals(channel.self()) ? 0 : nowNanos() - peers.of(peer).lastResponseNanos());
     }
 
+    boolean isStalled(Id peer) {
+        return peers.isStalled(peer, nowNanos());
+    }
+
     boolean isBusy(Id peer) {
         return peers.isBusy(peer, nowNanos());
     }
@@ -223,7 +227,8 @@ final class RpcClient {
             end(call, CONTESTED);
             return;
         }
-        if (response instanceof Response.Accepted) {
+        if (response instanceof Response.Accepted
+                || (response instanceof Response.Granted && call.request() instanceof Request.AcceptAll)) {
             call.peer().accepted(nowNanos());
         }
         end(call, switch (response) {

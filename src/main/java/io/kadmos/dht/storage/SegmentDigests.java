@@ -14,8 +14,8 @@ import io.kadmos.dht.record.SlotSpace;
 
 /**
  * The digests of the segments of a few large slots, by which sealed replicas find their differences without listing all
- * rows (protocol.md T14). They are kept in memory, and cost no disk access: they are summed up whenever something
- * lists such a slot, as repair does for a busy slot, and a proposer before every renewal. Event loop only.
+ * rows (protocol.md T14). They are kept in memory. They are summed up while such a slot is copied, and whenever
+ * something lists it, as repair does for a busy slot, and a proposer before every renewal. Event loop only.
  */
 public final class SegmentDigests {
 
@@ -44,17 +44,40 @@ public final class SegmentDigests {
                 .filter(sums -> sums.stream().mapToLong(Long::longValue).sum() == digests.of(slot));
     }
 
+    /** Whether a slot has enough rows for segment digests. */
+    public boolean isLarge(Slot slot) {
+        return digests.rows(slot) >= MIN_ROWS;
+    }
+
+    /** Begins to sum up the segments of a slot that is about to be copied, unless it has rows. */
+    public void followIfEmpty(Slot slot) {
+        if (digests.rows(slot) == 0) {
+            add(slot, SegmentSums.ofEmptySlot(space));
+        }
+    }
+
+    /** Drops the digests of a slot that has turned out to be small. */
+    public void dropIfSmall(Slot slot) {
+        if (!isLarge(slot)) {
+            slots.remove(slot);
+        }
+    }
+
+    private void add(Slot slot, SegmentSums sums) {
+        slots.put(slot, sums);
+        if (slots.size() > MAX_SLOTS) {
+            slots.pollFirstEntry();
+        }
+    }
+
     SlotSpace space() {
         return space;
     }
 
     /** Notes that a scan of a slot begins after a key, and returns the receiver of its result. */
     Consumer<Optional<RowPage>> beginScan(Slot slot, @Nullable Key after) {
-        if (after == null && digests.rows(slot) >= MIN_ROWS) {
-            slots.computeIfAbsent(slot, _ -> new SegmentSums(space));
-            if (slots.size() > MAX_SLOTS) {
-                slots.pollFirstEntry();
-            }
+        if (after == null && isLarge(slot) && !slots.containsKey(slot)) {
+            add(slot, new SegmentSums(space));
         }
         SegmentSums sums = slots.get(slot);
         return sums == null ? _ -> {} : sums.beginScan(after);

@@ -30,6 +30,13 @@ final class SegmentSums {
         this.space = space;
     }
 
+    /** The sums of a slot without rows, which need no listing. */
+    static SegmentSums ofEmptySlot(SlotSpace space) {
+        SegmentSums empty = new SegmentSums(space);
+        empty.isComplete = true;
+        return empty;
+    }
+
     /** The digest of each segment; empty until a listing has reached the end of the slot. */
     Optional<List<Long>> digests() {
         return isComplete ? Optional.of(Arrays.stream(sums).boxed().toList()) : Optional.empty();

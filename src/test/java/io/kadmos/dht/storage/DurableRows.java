@@ -100,4 +100,14 @@ public final class DurableRows {
     public static byte[] nameOfPermanentFeatures() {
         return Layout.metadataKey("permanent-features");
     }
+
+    /** The key of a slot's digest. */
+    public static byte[] nameOfDigest(Slot slot) {
+        return Layout.digest(slot);
+    }
+
+    /** The number of rows that a digest counts. */
+    public static int readRowCount(byte[] digest) {
+        return ByteBuffer.wrap(digest).getInt(Long.BYTES);
+    }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Request.CompareSegments;
 import io.kadmos.dht.message.Response;
@@ -16,8 +17,9 @@ import io.kadmos.dht.slot.SlotContext;
 
 /**
  * Finds the segments of a large slot that a state transfer can skip, because enough sources have the same rows in them
- * as this replica (protocol.md T14). The transfer never waits for the comparison: each page uses the responses that
- * have arrived. They stay valid, because the transfer changes only rows that it has passed. Event loop only.
+ * as this replica (protocol.md T14). Each page uses the responses that have arrived, so the slot's pause
+ * never includes a wait for them. They stay valid, because the transfer changes only rows that it has passed. Event
+ * loop only.
  */
 final class SegmentComparison {
 
@@ -29,6 +31,8 @@ final class SegmentComparison {
     /** The differing segments of each source that has responded. */
     private final List<Segments> sealed = new ArrayList<>();
     private final List<Segments> active = new ArrayList<>();
+    private int openCalls;
+    private @Nullable Runnable waiting;
 
     SegmentComparison(SlotContext context, TransferPlan plan) {
         this.context = context;
@@ -40,11 +44,29 @@ final class SegmentComparison {
         context.rows().segments().of(transfer.slot()).ifPresent(digests -> {
             for (Member source : plan.sources()) {
                 if (asked.add(source)) {
-                    context.calls().ask(source, new CompareSegments(transfer, digests), TIMEOUT,
-                            result -> compared(source, result));
+                    openCalls++;
+                    context.calls().ask(source, new CompareSegments(transfer, digests), TIMEOUT, result -> {
+                        openCalls--;
+                        compared(source, result);
+                        continueIfUseful();
+                    });
                 }
             }
         });
+    }
+
+    /** Runs an action as soon as some segments can be skipped, or no further response is expected. */
+    void whenUseful(Runnable action) {
+        waiting = action;
+        continueIfUseful();
+    }
+
+    private void continueIfUseful() {
+        Runnable action = waiting;
+        if (action != null && (openCalls == 0 || !differing().equals(Segments.ALL))) {
+            waiting = null;
+            action.run();
+        }
     }
 
     private void compared(Member source, CallResult result) {

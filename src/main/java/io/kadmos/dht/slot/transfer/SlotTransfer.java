@@ -68,6 +68,7 @@ final class SlotTransfer {
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
     private ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
     private boolean over;
+    private boolean isFirstPage;
     /** Such a member may have dropped tombstones of the previous epoch. */
     private boolean usesActiveSource;
     /** A merge ends with its shortest page, so beside a source of an older version, long pages would be wasted. */
@@ -159,8 +160,21 @@ final class SlotTransfer {
                 () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> applyMerge(merged, after),
                         this::fail));
         listing.start();
-        if (whole instanceof ListStateTransfer list) {
+        if (whole instanceof ListStateTransfer list && (after != null || isSource())) {
             comparison.askSources(list.transfer());
+        }
+    }
+
+    /**
+     * Continues after the first page. A joining replica compares its segments only now, because its fingerprint usually
+     * ends the transfer. It can wait for the result, since the members that stay serve the slot meanwhile.
+     */
+    private void transferRest(Key after) {
+        if (!isSource() && plan.request().apply(after) instanceof ListStateTransfer list) {
+            comparison.askSources(list.transfer());
+            comparison.whenUseful(() -> transferAfter(after));
+        } else {
+            transferAfter(after);
         }
     }
 
@@ -186,6 +200,7 @@ final class SlotTransfer {
 
     private void applyMerge(Merged merged, @Nullable Key after) {
         stopListing();
+        isFirstPage = after == null;
         unlessEqual(() -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
@@ -264,6 +279,8 @@ final class SlotTransfer {
         new RowFetch(context, where, missing, pace, this::store, count).start(complete -> {
             if (!complete) {
                 fail();
+            } else if (upTo != null && isFirstPage) {
+                transferRest(upTo);
             } else if (upTo != null) {
                 transferAfter(upTo);
             } else {

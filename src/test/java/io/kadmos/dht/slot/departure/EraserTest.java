@@ -54,7 +54,7 @@ class EraserTest {
     /** Otherwise, client reads would queue behind the reads of every row in every slot that was handed over. */
     @Test
     void takesOnePageAndOneSlotAfterTheOther() {
-        rows.storeValues(SLOT, 200);
+        rows.storeValues(SLOT, 600);
         rows.storeValues(NEXT, 1);
         cluster.disk.keepNextResponse();
         eraser.erase(SLOT);

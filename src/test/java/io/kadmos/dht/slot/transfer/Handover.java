@@ -3,11 +3,13 @@ package io.kadmos.dht.slot.transfer;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Response;
@@ -66,10 +68,26 @@ final class Handover {
 
     /** Advances the time until a source receives a request for records, but not until its response arrives. */
     static void untilAskedForRecords(ThreeReplicaFixture trio, ReplicaFixture giver) {
-        for (int i = 0; i < 100 && giver.asked.stream().noneMatch(FetchRecords.class::isInstance); i++) {
+        for (int i = 0; i < 100 && giver.asked.stream().noneMatch(Handover::asksForRecords); i++) {
             trio.pass(ofMillis(1));
         }
-        assertThat(giver.asked).hasAtLeastOneElementOfType(FetchRecords.class);
+        assertThat(giver.asked).anyMatch(Handover::asksForRecords);
+    }
+
+    private static boolean asksForRecords(Request request) {
+        return request instanceof FetchRecords || request instanceof Request.ScanRecords;
+    }
+
+    /** Advances the time, and returns the largest number of scans that have reached the source together. */
+    long passAndCountScans(Duration time) {
+        long most = 0;
+        for (int millis = 0; millis < time.toMillis(); millis++) {
+            int before = giver.asked.size();
+            trio.pass(ofMillis(1));
+            most = Math.max(most,
+                    giver.asked.stream().skip(before).filter(Request.ScanRecords.class::isInstance).count());
+        }
+        return most;
     }
 
     /** The largest number of slots whose rows were requested from the source at the same time. */

@@ -45,7 +45,7 @@ class PreCopiesTest {
     @Test
     void aMemberThatRefusesIsAskedAgainWhenTheProposerAsksAgain() {
         replica.context.table().adopt(WITHOUT_IT);
-        refusals.add(new Response.NotActive());
+        refusals.addAll(List.of(new Response.NotActive(), new Response.NotActive())); // the scan and the listing
         copied(1, LoneReplica.OTHER);
         replica.pass();
         assertThat(copied(1, LoneReplica.OTHER)).isEqualTo(SLOTS.subList(1, SLOTS.size()));

@@ -6,16 +6,21 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.ListSegments;
+import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Request.PreCopy;
+import io.kadmos.dht.message.Request.ScanRecords;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ThreeReplicaFixture;
+import io.kadmos.dht.register.coordinator.write.Samples;
 
 /** Tests how pre-copies progress over time, with a source that has rows. */
 class PreCopyProgressTest {
@@ -43,8 +48,7 @@ class PreCopyProgressTest {
     @Test
     void smallSlotsPreCopyTogether() {
         preCopySlotsOf(1);
-        trio.pass(ofSeconds(1));
-        assertThat(handover.mostSlotsAtOnce()).isGreaterThan(1);
+        assertThat(handover.passAndCountScans(ofSeconds(1))).isGreaterThan(1);
     }
 
     @Test
@@ -54,9 +58,8 @@ class PreCopyProgressTest {
         many.register(dense.joiner);
         dense.slots.forEach(slot -> dense.offer(slot, 1_000_000));
         preCopy(dense, dense.slots);
-        dense.trio.pass(ofSeconds(5));
+        assertThat(dense.passAndCountScans(ofSeconds(5))).isBetween(4L, 5L);
         assertThat(many.expected()).isEqualTo(dense.slots.size());
-        assertThat(dense.mostSlotsAtOnce()).isBetween(4, 5);
     }
 
     /**
@@ -69,9 +72,8 @@ class PreCopyProgressTest {
         many.register(sparse.joiner);
         sparse.slots.stream().filter(slot -> slot.index() % 16 == 0).forEach(slot -> sparse.offer(slot, 1_000_000));
         preCopy(sparse, sparse.slots);
-        sparse.trio.pass(ofSeconds(5));
+        assertThat(sparse.passAndCountScans(ofSeconds(5))).isLessThanOrEqualTo(8);
         assertThat(many.expected()).isEqualTo(sparse.slots.size());
-        assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(8);
     }
 
     @Test
@@ -80,8 +82,38 @@ class PreCopyProgressTest {
         new PreCopies(mixed.joiner.context, progress).register(mixed.joiner);
         mixed.offer(SLOT, 200_000);
         preCopy(mixed, mixed.slots);
-        mixed.trio.pass(ofSeconds(5));
-        assertThat(mixed.mostSlotsAtOnce()).isGreaterThan(8);
+        assertThat(mixed.passAndCountScans(ofSeconds(5))).isGreaterThan(8);
+    }
+
+    @Test
+    void aSourceThatRefusesScansIsListedAndFetched() {
+        handover.giver.refused.add(ScanRecords.class);
+        preCopySlotsOf(1);
+        trio.pass(ofSeconds(1));
+        assertThat(progress.status(0).keys()).isEqualTo(handover.slots.size());
+        assertThat(preCopies.pending()).isZero();
+    }
+
+    @Test
+    void aJoinerListsOnlyTheSegmentsThatChangedAfterItsPreCopy() {
+        List<Key> keys = IntStream.range(0, 20_000).mapToObj(i -> Key.of("key-" + i))
+                .filter(key -> handover.giver.context.table().slotOf(key).equals(SLOT)).limit(3_000).toList();
+        keys.forEach(key -> handover.giver.hold(key, Samples.record(1, "old")));
+        preCopy(List.of(SLOT));
+        trio.pass(ofSeconds(1));
+        keys.subList(0, 5).forEach(key -> handover.giver.hold(key, Samples.record(2, "new")));
+        handover.giver.asked.clear();
+
+        handover.appoint(SLOT, 2);
+        trio.pass(ofSeconds(1));
+        new StateTransfers(handover.joiner.context, progress, _ -> {}).changed(SLOT);
+        trio.pass(ofSeconds(1));
+
+        assertThat(handover.joiner.context.table().state(SLOT).orElseThrow().isActive()).isTrue();
+        assertThat(keys).allMatch(key -> handover.joiner.held(key).equals(handover.giver.held(key)));
+        assertThat(handover.giver.asked)
+                .noneMatch(each -> each instanceof ListStateTransfer list && list.after() != null)
+                .anyMatch(each -> each instanceof ListSegments list && list.segments().bits().cardinality() <= 5);
     }
 
     /** Otherwise, a dead member would cost one timeout per slot. */

@@ -58,6 +58,7 @@ class SegmentComparisonTest {
     void listsEverythingWhenTheOtherMembersCannotCompare() {
         slot.listWhileWriting(List.of(trio.first));
         trio.second.refused.addAll(List.of(CompareSegments.class, ListSegments.class));
+        trio.third.refused.addAll(trio.second.refused);
         slot.missWrites(10);
 
         assertThat(slot.renew(trio.members)).isTrue();
