@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -19,8 +21,10 @@ import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read.Value;
+import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -166,6 +170,20 @@ public final class Backups {
         }
     }
 
+    /** Lets the writes of an import take turns with the work of other clients. */
+    private record QueuedTarget(KeyOperations operations, Requester client) implements Import.Target {
+
+        @Override
+        public WriteOutcome write(Key key, Mutation mutation) {
+            return operations.writeUnlimited(client, key, mutation);
+        }
+
+        @Override
+        public Collection<Key> createAll(Map<Key, Mutation> puts, int bytes) {
+            return operations.createAll(client, puts, bytes);
+        }
+    }
+
     /** Opens the stream that an import reads from. */
     @FunctionalInterface
     public interface Intake {
@@ -183,8 +201,7 @@ public final class Backups {
     public Import.Tally importFrom(Requester client, Intake intake, Import.Rules rules, Consumer<Import.Tally> ended)
             throws IOException {
         enter(importing, client, "import");
-        Import running = new Import(rules,
-                (key, mutation) -> operations.writeUnlimited(client.with(Queueing.Rule.ALWAYS), key, mutation),
+        Import running = new Import(rules, new QueuedTarget(operations, client.with(Queueing.Rule.ALWAYS)),
                 (key, length, value, commit) -> largeValues.write(client, key, length, value, commit), retries, values,
                 cluster::time);
         try {

@@ -5,8 +5,15 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +42,8 @@ import io.kadmos.service.store.RetryPolicy;
 
 /**
  * Streams a backup into the cluster, writing each key independently and with its expiry. Keys before a malformed line
- * stay written. One thread reads and counts; the writes run on other threads.
+ * stay written. Small keys are first tried in {@link ImportGroups groups}. One thread reads and counts; the writes run
+ * on other threads.
  */
 public final class Import {
 
@@ -43,6 +51,8 @@ public final class Import {
     static final int MAX_FAILURES = 100;
     /** Enough small writes to share datagrams and disk syncs. */
     static final int MAX_IN_FLIGHT = 128;
+    /** Enough that the replicas work on some groups while others wait for a sync or for the network. */
+    private static final int MAX_CONCURRENT_GROUPS = 8;
     /** The memory of a write besides its value: the key, a thread and the messages. */
     private static final int WRITE_BYTES = 8 << 10;
 
@@ -54,6 +64,9 @@ public final class Import {
     private final int values;
     private final InstantSource clock;
     private final Tally tally = new Tally();
+    private final ImportGroups groups = new ImportGroups();
+    /** The keys that their groups have not created. Each is written singly, as a retry with the same operation ID. */
+    private final Queue<Entry> leftOver = new ArrayDeque<>();
 
     Import(Rules rules, Target target, Uploads uploads, RetryPolicy retries, int values, InstantSource clock) {
         this.rules = rules;
@@ -77,6 +90,11 @@ public final class Import {
 
         /** Applies a mutation once. */
         WriteOutcome write(Key key, Mutation mutation);
+
+        /** Tries many puts of this total size at once, and returns the keys that it has created. Others may be too. */
+        default Collection<Key> createAll(Map<Key, Mutation> puts, int bytes) {
+            return List.of();
+        }
     }
 
     /** Where the import stores large values. */
@@ -139,8 +157,14 @@ public final class Import {
         }
     }
 
+    /** The outcome of a task. */
+    private sealed interface Result {}
+
+    /** The outcome of a group. */
+    private record Tried(List<Entry> entries, Set<Key> created) implements Result {}
+
     /** The outcome of one key. */
-    private sealed interface Ending {
+    private sealed interface Ending extends Result {
 
         record Imported() implements Ending {}
 
@@ -162,26 +186,84 @@ public final class Import {
      */
     void read(BackupReader lines, Consumer<Header> beforeWrites) throws IOException {
         beforeWrites.accept((Header) Objects.requireNonNull(lines.next()));
-        try (Pipeline<Ending> writes = new Pipeline<>(values * Body.MAX_VALUE_BYTES, tally::count)) {
+        try (Pipeline<Result> writes = new Pipeline<>(values * Body.MAX_VALUE_BYTES, this::take)) {
             try {
                 readKeys(lines, writes);
             } finally {
+                startGroup(writes);
+                writes.finish();
+                writeLeftOver(writes);
                 writes.finish();
             }
         }
     }
 
-    private void readKeys(BackupReader lines, Pipeline<Ending> writes) throws IOException {
+    private void take(Result result) {
+        switch (result) {
+            case Ending ending -> tally.count(ending);
+            case Tried(var entries, var created) -> {
+                groups.ended(entries.size(), created.size());
+                for (Entry entry : entries) {
+                    if (created.contains(entry.key())) {
+                        tally.count(new Ending.Imported());
+                    } else {
+                        leftOver.add(entry);
+                    }
+                }
+            }
+        }
+    }
+
+    private void readKeys(BackupReader lines, Pipeline<Result> writes) throws IOException {
         for (BackupLine line = lines.next(); line != null && tally.failed < MAX_FAILURES; line = lines.next()) {
             if (line instanceof Entry entry) {
                 checkExpiry(entry.expiresAt(), lines);
-                writes.add(weight(entry), () -> write(entry));
+                add(entry, writes);
             } else if (line instanceof LargeEntry entry) {
                 checkExpiry(entry.expiresAt(), lines);
                 upload(entry, lines);
             } else if (line instanceof End end) {
                 tally.end = end;
             }
+        }
+    }
+
+    private void add(Entry entry, Pipeline<Result> writes) throws IOException {
+        if (!groups.offer(entry)) {
+            writes.add(weight(entry), () -> write(entry));
+        } else if (groups.isComplete()) {
+            startGroup(writes);
+        }
+        writeLeftOver(writes);
+    }
+
+    private void writeLeftOver(Pipeline<Result> writes) throws IOException {
+        while (!leftOver.isEmpty() && tally.failed < MAX_FAILURES) {
+            Entry entry = leftOver.remove();
+            writes.add(weight(entry), () -> write(entry));
+        }
+    }
+
+    private void startGroup(Pipeline<Result> writes) throws IOException {
+        ImportGroups.Group group = groups.take();
+        if (!group.entries().isEmpty() && tally.failed < MAX_FAILURES) {
+            writes.add(Math.max(group.bytes(), values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS),
+                    () -> new Tried(group.entries(), create(group)));
+        }
+    }
+
+    private Set<Key> create(ImportGroups.Group group) {
+        Map<Key, Mutation> puts = new LinkedHashMap<>();
+        for (Entry entry : group.entries()) {
+            putOf(entry).ifPresent(put -> puts.putIfAbsent(entry.key(), put));
+        }
+        try {
+            return Set.copyOf(target.createAll(puts, group.bytes()));
+        } catch (Problem problem) {
+            if (problem.isDenial()) {
+                throw problem;
+            }
+            return Set.of(); // the single writes meet the problem again, and retry or report it
         }
     }
 
@@ -202,7 +284,7 @@ public final class Import {
 
     /** Stores a large value on this thread, as its lines arrive. */
     private void upload(LargeEntry entry, BackupReader lines) throws IOException {
-        OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
+        OpId op = operationOf(entry.key());
         ChunkLines value = new ChunkLines(lines, entry.length());
         Ending ending;
         try {
@@ -244,9 +326,9 @@ public final class Import {
     }
 
     private Ending write(Entry entry) throws InterruptedException {
-        OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
         try {
-            return retries.retry(() -> write(entry, op));
+            return retries.retry(() -> putOf(entry).map(put -> ending(target.write(entry.key(), put), put.op()))
+                    .orElseGet(Ending.Skipped::new));
         } catch (Problem problem) {
             if (problem.isDenial()) {
                 throw problem;
@@ -255,13 +337,17 @@ public final class Import {
         }
     }
 
-    private Ending write(Entry entry, OpId op) {
+    /** The mutation that writes an entry now; empty if the entry has expired. */
+    private Optional<Mutation> putOf(Entry entry) {
         Duration left = timeLeft(entry.expiresAt());
-        if (left != null && !left.isPositive()) {
-            return new Ending.Skipped();
-        }
-        Mutation mutation = new Mutation(op, rules.conditions(), new Effect.Put(entry.body(), left));
-        return ending(target.write(entry.key(), mutation), op);
+        return left != null && !left.isPositive()
+                ? Optional.empty()
+                : Optional.of(
+                        new Mutation(operationOf(entry.key()), rules.conditions(), new Effect.Put(entry.body(), left)));
+    }
+
+    private OpId operationOf(Key key) {
+        return OperationIds.hash(rules.name(), "IMPORT", key);
     }
 
     private static Ending ending(WriteOutcome outcome, OpId op) {

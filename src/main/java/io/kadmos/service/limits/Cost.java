@@ -28,7 +28,7 @@ public record Cost(Kind kind, long bytes, int roundTrips, boolean isSmall) {
 
     /** Operations of one kind wait for the same things, such as syncs or the farthest node. */
     public enum Kind {
-        READ, WRITE, PAGE, SNAPSHOT, READING_TRANSACTION, WRITING_TRANSACTION
+        READ, WRITE, GROUP, PAGE, SNAPSHOT, READING_TRANSACTION, WRITING_TRANSACTION
     }
 
     /** A read of one key. */
@@ -39,6 +39,11 @@ public record Cost(Kind kind, long bytes, int roundTrips, boolean isSmall) {
     /** A write of one key with a value of this length. */
     public static Cost ofWrite(int valueBytes) {
         return new Cost(Kind.WRITE, WRITTEN_KEY + valueBytes, ROUNDS_OF_A_KEY, valueBytes <= Admission.SMALL_BYTES);
+    }
+
+    /** A group of new keys of an import, which take this much memory. */
+    public static Cost ofGroup(int bytes) {
+        return new Cost(Kind.GROUP, WRITTEN_KEY + 2L * bytes, ROUNDS_OF_A_KEY, false);
     }
 
     /** A page of a listing with this limit. */

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,7 @@ final class ImportTest {
     private static final Instant NOW = Instant.parse("2026-01-02T00:00:00Z");
 
     private final Map<String, Mutation> written = new ConcurrentHashMap<>();
+    private final Map<Key, Mutation> grouped = new ConcurrentHashMap<>();
 
     @Test
     void importsValuesWithTheirExpiry() throws IOException {
@@ -118,10 +121,53 @@ final class ImportTest {
     }
 
     @Test
+    void writesSinglyWhatItsGroupHasNotCreated() throws IOException {
+        Import running = running(grouping(key -> !key.text().endsWith("7")), Duration.ZERO);
+        running.read(lines(HEADER + entries(1_000) + "{\"keys\":1000}"), _ -> {});
+        assertTally(running, 1_000, 0, 0);
+        assertThat(written).hasSize(100)
+                .allSatisfy((key, mutation) -> assertThat(mutation).isEqualTo(grouped.get(Key.of(key))));
+    }
+
+    @Test
+    void triesFewGroupsWhileTheyCreateNothing() throws IOException {
+        Import running = running(grouping(_ -> false), Duration.ZERO);
+        running.read(lines(HEADER + entries(50_000) + "{\"keys\":50000}"), _ -> {});
+        assertTally(running, 50_000, 0, 0);
+        assertThat(grouped).hasSizeLessThan(6_000);
+    }
+
+    @Test
+    void returnsToGroupsAfterTheKeysThatExist() throws IOException {
+        Import running = running(grouping(key -> Integer.parseInt(key.text().substring(1)) >= 10_000), Duration.ZERO);
+        running.read(lines(HEADER + entries(50_000) + "{\"keys\":50000}"), _ -> {});
+        assertTally(running, 50_000, 0, 0);
+        assertThat(written).hasSizeLessThan(20_000);
+    }
+
+    private Import.Target grouping(Predicate<Key> isNew) {
+        return new Import.Target() {
+            @Override
+            public WriteOutcome write(Key key, Mutation mutation) {
+                return ImportTest.this.write(key, mutation);
+            }
+
+            @Override
+            public Collection<Key> createAll(Map<Key, Mutation> puts, int bytes) {
+                grouped.putAll(puts);
+                return puts.keySet().stream().filter(isNew).toList();
+            }
+        };
+    }
+
+    private static String entries(int count) {
+        return IntStream.range(0, count).mapToObj(i -> entry("k" + i, "")).collect(Collectors.joining());
+    }
+
+    @Test
     void abortsAfterTooManyFailures() throws IOException {
-        String entries = IntStream.range(0, 1000).mapToObj(i -> entry("k" + i, "")).collect(Collectors.joining());
         Import running = running((key, mutation) -> new NotApplied(NotApplied.Reason.STORAGE_FULL), Duration.ZERO);
-        running.read(lines(HEADER + entries), _ -> {});
+        running.read(lines(HEADER + entries(10_000)), _ -> {});
         assertThat(running.tally().failed()).isBetween((long) Import.MAX_FAILURES,
                 (long) Import.MAX_FAILURES + Import.MAX_IN_FLIGHT);
     }
