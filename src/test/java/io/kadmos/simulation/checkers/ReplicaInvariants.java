@@ -94,6 +94,15 @@ public final class ReplicaInvariants implements Consumer<RowWrite> {
         }
     }
 
+    /** Like {@link #acknowledged}, for the first write of a key, whose version is not known. */
+    public void created(Key key, OpId op, List<Durable> durable) {
+        Predicate<StoredRecord> hasSeen = row -> row.header().history().find(op).isPresent()
+                || row.header().history().newest().size() == WriteHistory.REMEMBERED;
+        if (durable.stream().noneMatch(each -> each.count(hasSeen) >= each.needed())) {
+            findings.add(key, "created in a group without a quorum of durable copies");
+        }
+    }
+
     /** Checks a value that was read against the rows that are durable at this moment. */
     public void read(Key key, Version version, List<Durable> durable) {
         if (durable.stream().noneMatch(each -> each.count(row -> isAtLeast(row, version)) >= each.needed())) {

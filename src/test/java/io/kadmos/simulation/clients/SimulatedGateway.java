@@ -2,6 +2,7 @@ package io.kadmos.simulation.clients;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -100,6 +101,31 @@ public final class SimulatedGateway {
     void write(Machine through, Ongoing attempt, Mutation mutation, Duration timeout, Consumer<Outcome> done) {
         write(through, attempt, mutation, timeout, done,
                 node -> node.write(attempt.key(), mutation, Call.within(timeout)));
+    }
+
+    /**
+     * Tries a put in a group, as an import does. A group returns no version, so the outcome counts as unknown, and the
+     * client's retry shows it. A key that is reported as created must be durable.
+     */
+    void writeInGroup(Machine through, Ongoing attempt, Mutation put, Duration timeout, Consumer<Outcome> done) {
+        Optional<Node> node = through.node();
+        if (node.isEmpty()) {
+            refused(attempt, done);
+            return;
+        }
+        through.connect(() -> broken(attempt, done));
+        var _ = node.get().time().thenAccept(time -> time.instant().ifPresent(_ -> attempt.knowsTime()));
+        var _ = node.get().createAll(Map.of(attempt.key(), put), Call.within(timeout))
+                .whenComplete((created, thrown) -> {
+                    if (thrown != null) {
+                        world.bug("attempt " + attempt.number(), thrown);
+                    } else if (!created.isEmpty()) {
+                        history.count("Created in a group");
+                        cluster.invariants().created(attempt.key(), put.op(), durable(attempt));
+                    }
+                    broken(attempt, done);
+                });
+        expect(through, attempt, timeout);
     }
 
     /** Commits the upload of a put's value. */

@@ -66,6 +66,7 @@ public final class Workload {
     /** Keys that may no longer have a value, because a delete or a write with a TTL has begun. */
     private final Set<Key> ending = new HashSet<>();
     private final RandomGenerator lister;
+    private final RandomGenerator importer;
     private final boolean isLister;
     private int left;
     private int busyClients;
@@ -84,6 +85,7 @@ public final class Workload {
         this.left = options.attempts();
         // A separate generator, so that seeds keep their other random choices.
         this.lister = new SplittableRandom(options.seed() ^ 0x6c697374L);
+        this.importer = new SplittableRandom(options.seed() ^ 0x67726f7570L);
         this.isLister = lister.nextInt(4) == 0;
     }
 
@@ -209,7 +211,11 @@ public final class Workload {
         Machine through = drawMachine();
         Duration timeout = drawTimeout();
         if (!(mutation.effect() instanceof Effect.Put(var body, _)) || !gateway.large().choosesUpload(through, body)) {
-            gateway.write(through, attempt.get(), mutation, timeout, done);
+            if (!isRetry && mayBeNew(plan) && importer.nextInt(3) == 0) {
+                gateway.writeInGroup(through, attempt.get(), mutation, timeout, done);
+            } else {
+                gateway.write(through, attempt.get(), mutation, timeout, done);
+            }
             return;
         }
         gateway.large().upload(through, plan.key(), body, upload -> {
@@ -220,6 +226,11 @@ public final class Workload {
                 done.accept(new Outcome.NeverHappened());
             }
         });
+    }
+
+    /** Whether a write is a keyed put of a key to which no write has been acknowledged, like one of an import. */
+    private boolean mayBeNew(Plan plan) {
+        return plan.op().isKeyed() && !plan.deletes() && !written.contains(plan.key());
     }
 
     /** A client retries after an unknown outcome, and occasionally as if the gateway's response had been lost. */
