@@ -21,8 +21,6 @@ final class FixedDelaysTest {
 
     private static final Cost PAGE = Cost.ofPage(1_000);
     private static final Cost TRANSACTION = Cost.ofTransaction(16, 1_000, true);
-    /** Group commit: beside others, each of six writes waits for the running sync of 50 ms, and then for its own. */
-    private static final IntUnaryOperator SLOW_SYNCS = running -> running == 1 ? 300 : 600;
 
     private final List<Operation> running = new ArrayList<>();
     private long nowMillis;
@@ -46,7 +44,7 @@ final class FixedDelaysTest {
     void slowSyncsDoNotCloseTheWindow(int gateways) {
         IntStream.range(0, gateways).forEach(_ -> connect(newWindow(), 32, "a", TRANSACTION));
 
-        assertThat(run(120, SLOW_SYNCS, 0.1).getCount()).isGreaterThan(ideal(120, gateways * 32, 600));
+        assertThat(run(120, FixedDelaysTest::withSlowSyncs, 0.1).getCount()).isGreaterThan(ideal(120, gateways * 32, 600));
     }
 
     /** A far replica, slow reads and the wait for a frozen node all look like this. */
@@ -73,9 +71,9 @@ final class FixedDelaysTest {
         connect(newWindow(), 32, "a", TRANSACTION);
         run(5, _ -> 20, 0.1);
 
-        run(10, SLOW_SYNCS, 0.1);
+        run(10, FixedDelaysTest::withSlowSyncs, 0.1);
 
-        assertThat(run(10, SLOW_SYNCS, 0.1).getCount()).isGreaterThan(ideal(10, 32, 600));
+        assertThat(run(10, FixedDelaysTest::withSlowSyncs, 0.1).getCount()).isGreaterThan(ideal(10, 32, 600));
     }
 
     @Test
@@ -119,6 +117,11 @@ final class FixedDelaysTest {
         run(70, _ -> 300, 0.1);
 
         assertThat(run(300, _ -> 300, 0.1).getCount()).isGreaterThan(300 * 12 * 1_000 / 303);
+    }
+
+    /** Group commit: beside others, each of six writes waits for the running sync of 50 ms, and then for its own. */
+    private static int withSlowSyncs(int running) {
+        return running == 1 ? 300 : 600;
     }
 
     /** Nine tenths of what the connections would complete without a window. */
