@@ -105,7 +105,8 @@ final class ProxyScenarioIT {
                     .forwardUpTo(BYTES_BEFORE_BREAK));
             for (String path : List.of("/kv/broken", "/cluster/export?prefix=broken")) {
                 for (String encoding : List.of("--no-compressed", "--compressed")) {
-                    Tool.Result curl = Tool.named("curl").run("-fsS", "--noproxy", "*", "--retry", "100", encoding,
+                    Tool.Result curl = Tool.named("curl").run("-fsS", "--noproxy", "*", "--retry", "100",
+                            "--retry-delay", "1", encoding,
                             "-o", directory.resolve("download").toString(), proxy.url() + path);
                     assertThat(curl.status()).as("%s %s: %s", encoding, path, curl.output()).isIn(BROKEN_TRANSFER);
                 }
