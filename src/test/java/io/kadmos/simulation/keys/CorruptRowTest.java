@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -191,9 +192,7 @@ class CorruptRowTest {
     @Test
     void aDrainReplacesACorruptValueBeforeTheOnlyIntactCopyLeaves() {
         scenario = new Scenario(options(2));
-        List<Key> keys = IntStream.iterate(0, i -> i + 1).mapToObj(i -> Key.of("row-" + i))
-                .filter(key -> SimulationOptions.FEW_SLOTS.slotOf(key.id()).equals(slot())).limit(140).sorted(Key.BY_ID)
-                .toList();
+        List<Key> keys = keysOfSlot(140);
         keys.reversed().forEach(key -> scenario.put(0, key.text(), key.equals(keys.getLast()) ? "v".repeat(99) : ""));
         scenario.machine(0).disk().lose(RowName::isBody);
 
@@ -203,6 +202,29 @@ class CorruptRowTest {
         scenario.machine(1).crash();
 
         assertThat(text(scenario.get(0, keys.getLast().text()))).hasSize(99);
+    }
+
+    /** Nothing has read the row since it became corrupt, and it is not on the first page of its slot. */
+    @Test
+    void aDrainReplacesAnUndetectedCorruptRowBeforeTheOnlyIntactCopyLeaves() {
+        scenario = new Scenario(options(2));
+        List<Key> keys = keysOfSlot(140);
+        keys.reversed().forEach(key -> scenario.put(0, key.text(), "hello"));
+        scenario.pass(Duration.ofSeconds(1));
+        scenario.machine(0).disk().corrupt(new RowName(DurableRows.nameOf(slot(), keys.getLast())));
+
+        AtomicBoolean isDrained = new AtomicBoolean();
+        scenario.machine(1).drain(() -> isDrained.set(true));
+        scenario.until(isDrained::get);
+        scenario.machine(1).crash();
+
+        assertThat(text(scenario.get(0, keys.getLast().text()))).isEqualTo("hello");
+    }
+
+    private static List<Key> keysOfSlot(int count) {
+        return IntStream.iterate(0, i -> i + 1).mapToObj(i -> Key.of("row-" + i))
+                .filter(key -> SimulationOptions.FEW_SLOTS.slotOf(key.id()).equals(slot())).limit(count)
+                .sorted(Key.BY_ID).toList();
     }
 
     private List<Slot> slotsWithOneMember() {

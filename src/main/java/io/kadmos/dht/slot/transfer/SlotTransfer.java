@@ -74,7 +74,7 @@ final class SlotTransfer {
     /** A merge ends with its shortest page, so beside a source of an older version, long pages would be wasted. */
     private boolean getsShortPages;
     /** The digest does not show a corrupt row, which the merge replaces. */
-    private boolean hasCorruptRow;
+    private boolean mayHaveCorruptRow;
     /** The transfer then fails, but only at its end, because the tombstones that it stores free space. */
     private boolean lacksSpace;
 
@@ -112,8 +112,15 @@ final class SlotTransfer {
     }
 
     void start() {
-        hasCorruptRow = context.rows().bodies().isAnyCorrupt(key -> context.table().slotOf(key).equals(slot));
+        mayHaveCorruptRow = losesCopy()
+                || context.rows().bodies().isAnyCorrupt(key -> context.table().slotOf(key).equals(slot));
         transferAfter(null);
+    }
+
+    /** Whether the slot has fewer members than before. The only intact copy of a row may then be about to leave. */
+    private boolean losesCopy() {
+        return context.table().configuration(slot)
+                .filter(current -> current.members().size() < plan.previous().members().size()).isPresent();
     }
 
     /** Whether the rows of a finished transfer are those of sealed members alone. */
@@ -132,10 +139,10 @@ final class SlotTransfer {
             long own = context.rows().fingerprint(slot);
             if (!mayChangeRows()) {
                 fail();
-            } else if (!hasCorruptRow && fingerprints.areSealedWith(own)) {
+            } else if (!mayHaveCorruptRow && fingerprints.areSealedWith(own)) {
                 usesActiveSource = false;
                 end(Optional.of(Set.of()));
-            } else if (!hasCorruptRow && fingerprints.isActiveWith(own)) {
+            } else if (!mayHaveCorruptRow && fingerprints.isActiveWith(own)) {
                 usesActiveSource = true;
                 end(Optional.of(Set.of()));
             } else {
@@ -192,7 +199,7 @@ final class SlotTransfer {
                     && page.rows().size() <= Response.Rows.MAX_ROWS;
             closedTimestamp = closedTimestamp.and(page.closedTimestamp());
             fingerprints.add(member, page);
-            hasCorruptRow |= member.equals(context.self()) && !page.corrupt().isEmpty();
+            mayHaveCorruptRow |= member.equals(context.self()) && !page.corrupt().isEmpty();
             usesActiveSource |= page.active();
             merge.add(member, page).ifPresent(merged -> applyMerge(merged, after));
         });
