@@ -3,7 +3,6 @@ package io.kadmos.service.backup;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.kadmos.dht.message.Request;
 import io.kadmos.service.backup.BackupLine.Entry;
 
 /**
@@ -16,7 +15,8 @@ import io.kadmos.service.backup.BackupLine.Entry;
  */
 final class ImportGroups {
 
-    private static final int MAX_KEYS = Request.MAX_BATCH;
+    /** As many as one message can carry. */
+    private static final int MAX_KEYS = 256;
     /** A group is complete at this size. With one more value, it still fits into one message. */
     private static final int MAX_BYTES = 256 << 10;
     private static final int MAX_VALUE_BYTES = 32 << 10;
