@@ -41,9 +41,9 @@ public final class BulkRows {
         this.loader = loader;
     }
 
-    /** Reads the whole records after a key. The result is empty if any of them cannot be read. */
+    /** Reads the whole records of an active replica after a key. The result is empty if any is unreadable. */
     public void scan(Slot slot, @Nullable Key after, Bounds bounds, Consumer<Optional<RecordScan.Page>> done) {
-        new RecordScan(disk, done).start(slot, after, bounds);
+        new RecordScan(disk, loader, done).start(slot, after, bounds);
     }
 
     /**

@@ -87,7 +87,8 @@ class BulkRowsTest extends RowsFixture {
 
     @Test
     void aScanWaitsUntilItsRowsAreDurable() {
-        rows.bulk().storeAbsent(SLOT, records);
+        storeSingly();
+        rows.load(SLOT, keys.getFirst(), row -> rows.store(row, LARGE, () -> {}));
         List<Optional<RecordScan.Page>> results = new ArrayList<>();
         rows.bulk().scan(SLOT, null, PAGE, results::add);
         assertThat(results).isEmpty();
