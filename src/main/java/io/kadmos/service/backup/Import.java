@@ -5,15 +5,16 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +66,10 @@ public final class Import {
     private final InstantSource clock;
     private final Tally tally = new Tally();
     private final ImportGroups groups = new ImportGroups();
-    /** The keys that their groups have not created. Each is written singly, as a retry with the same operation ID. */
-    private final Queue<Entry> leftOver = new ArrayDeque<>();
+    /** Shared by all single writes, including those of the keys that a group has not created. */
+    private final Semaphore singleWrites = new Semaphore(MAX_IN_FLIGHT);
+    /** The single writes that have failed, which the tally counts only when their tasks have ended. */
+    private final AtomicInteger failedWrites = new AtomicInteger();
 
     Import(Rules rules, Target target, Uploads uploads, RetryPolicy retries, int values, InstantSource clock) {
         this.rules = rules;
@@ -149,6 +152,7 @@ public final class Import {
             switch (ending) {
                 case Ending.Imported() -> imported++;
                 case Ending.Skipped() -> skipped++;
+                case Ending.Omitted() -> {}
                 case Ending.Failed(var why) -> {
                     failed++;
                     firstFailure = firstFailure == null ? why : firstFailure;
@@ -160,8 +164,8 @@ public final class Import {
     /** The outcome of a task. */
     private sealed interface Result {}
 
-    /** The outcome of a group. */
-    private record Tried(List<Entry> entries, Set<Key> created) implements Result {}
+    /** The outcome of a group: how many keys it has created, and what has become of each other key. */
+    private record Tried(int created, List<Ending> others) implements Result {}
 
     /** The outcome of one key. */
     private sealed interface Ending extends Result {
@@ -171,6 +175,9 @@ public final class Import {
         record Skipped() implements Ending {}
 
         record Failed(String why) implements Ending {}
+
+        /** The import has stopped after too many failures. */
+        record Omitted() implements Ending {}
     }
 
     /** The numbers so far. */
@@ -190,9 +197,7 @@ public final class Import {
             try {
                 readKeys(lines, writes);
             } finally {
-                startGroup(writes);
-                writes.finish();
-                writeLeftOver(writes);
+                groups.completeOpenGroup();
                 writes.finish();
             }
         }
@@ -201,15 +206,10 @@ public final class Import {
     private void take(Result result) {
         switch (result) {
             case Ending ending -> tally.count(ending);
-            case Tried(var entries, var created) -> {
-                groups.ended(entries.size(), created.size());
-                for (Entry entry : entries) {
-                    if (created.contains(entry.key())) {
-                        tally.count(new Ending.Imported());
-                    } else {
-                        leftOver.add(entry);
-                    }
-                }
+            case Tried(var created, var others) -> {
+                groups.ended(created + others.size(), created);
+                tally.imported += created;
+                others.forEach(tally::count);
             }
         }
     }
@@ -229,36 +229,35 @@ public final class Import {
     }
 
     private void add(Entry entry, Pipeline<Result> writes) throws IOException {
-        if (!groups.offer(entry)) {
-            writes.add(weight(entry), () -> write(entry));
-        } else if (groups.isComplete()) {
-            startGroup(writes);
-        }
-        writeLeftOver(writes);
-    }
-
-    private void writeLeftOver(Pipeline<Result> writes) throws IOException {
-        while (!leftOver.isEmpty() && tally.failed < MAX_FAILURES) {
-            Entry entry = leftOver.remove();
+        int groupWeight = Math.max(ImportGroups.MAX_MEMORY_BYTES, values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS);
+        if (!groups.offer(entry, group -> writes.add(groupWeight, () -> write(group)))) {
             writes.add(weight(entry), () -> write(entry));
         }
     }
 
-    private void startGroup(Pipeline<Result> writes) throws IOException {
-        ImportGroups.Group group = groups.take();
-        if (!group.entries().isEmpty() && tally.failed < MAX_FAILURES) {
-            writes.add(Math.max(group.bytes(), values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS),
-                    () -> new Tried(group.entries(), create(group)));
+    /** Tries a group, and then writes each key that it has not created, as a retry with the same operation ID. */
+    private Tried write(ImportGroups.Group group) throws IOException, InterruptedException {
+        List<Entry> entries = group.await();
+        Set<Key> created = create(entries, group.memoryBytes());
+        List<Ending> others = new ArrayList<>();
+        try (Pipeline<Ending> writes = new Pipeline<>(MAX_IN_FLIGHT, others::add)) {
+            for (Entry entry : entries) {
+                if (!created.contains(entry.key())) {
+                    writes.add(() -> write(entry));
+                }
+            }
+            writes.finish();
         }
+        return new Tried(entries.size() - others.size(), others);
     }
 
-    private Set<Key> create(ImportGroups.Group group) {
+    private Set<Key> create(List<Entry> entries, int bytes) {
         Map<Key, Mutation> puts = new LinkedHashMap<>();
-        for (Entry entry : group.entries()) {
+        for (Entry entry : entries) {
             putOf(entry).ifPresent(put -> puts.putIfAbsent(entry.key(), put));
         }
         try {
-            return Set.copyOf(target.createAll(puts, group.bytes()));
+            return Set.copyOf(target.createAll(puts, bytes));
         } catch (Problem problem) {
             if (problem.isDenial()) {
                 throw problem;
@@ -326,14 +325,20 @@ public final class Import {
     }
 
     private Ending write(Entry entry) throws InterruptedException {
+        singleWrites.acquire();
         try {
-            return retries.retry(() -> putOf(entry).map(put -> ending(target.write(entry.key(), put), put.op()))
-                    .orElseGet(Ending.Skipped::new));
+            return failedWrites.get() >= MAX_FAILURES
+                    ? new Ending.Omitted()
+                    : retries.retry(() -> putOf(entry).map(put -> ending(target.write(entry.key(), put), put.op()))
+                            .orElseGet(Ending.Skipped::new));
         } catch (Problem problem) {
             if (problem.isDenial()) {
                 throw problem;
             }
+            failedWrites.incrementAndGet();
             return new Ending.Failed(String.valueOf(problem.getMessage()));
+        } finally {
+            singleWrites.release();
         }
     }
 

@@ -1,17 +1,21 @@
 package io.kadmos.service.backup;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.service.backup.BackupLine.Entry;
 
 /**
- * Collects the small keys of an import into groups (protocol.md R37).
+ * Collects the small keys of an import into groups (protocol.md R37). For one thread, except for {@link Group}.
  *
  * <p>
  * A group helps only if its keys are new, and all their replicas understand groups. Otherwise it costs each key one
  * more request. While groups create less than half of their keys, most keys are therefore written singly, and only an
- * occasional group tests whether that has changed. For one thread.
+ * occasional group tests whether that has changed.
  */
 final class ImportGroups {
 
@@ -22,48 +26,87 @@ final class ImportGroups {
     private static final int MAX_VALUE_BYTES = 32 << 10;
     /** The memory of a key besides its name and its value. */
     private static final int KEY_BYTES = 1 << 10;
+    /** The memory of the largest group. */
+    static final int MAX_MEMORY_BYTES = MAX_BYTES + MAX_VALUE_BYTES + MAX_KEYS * KEY_BYTES;
+    /** A group is also complete after this time, so that its keys do not wait for a client that pauses. */
+    private static final long MAX_OPEN_MILLIS = 100;
     private static final int KEYS_BETWEEN_TESTS = 16 * MAX_KEYS;
 
-    private List<Entry> entries = new ArrayList<>();
-    private int bytes;
+    private @Nullable Group open;
     private int singleKeysLeft;
     private boolean areHelping = true;
 
-    /** Some keys, and the memory that their writes take. */
-    record Group(List<Entry> entries, int bytes) {}
+    /** Some keys, which one thread adds while another one waits to write them. */
+    static final class Group {
 
-    /** Adds a key to the open group, and returns true, unless the key must be written singly. */
-    boolean offer(Entry entry) {
+        private final List<Entry> entries = new ArrayList<>();
+        private final CountDownLatch completed = new CountDownLatch(1);
+        private int bytes;
+
+        private synchronized boolean add(Entry entry) {
+            if (completed.getCount() == 0) {
+                return false;
+            }
+            entries.add(entry);
+            bytes += entry.key().length() + entry.body().value().length();
+            if (entries.size() == MAX_KEYS || bytes >= MAX_BYTES) {
+                complete();
+            }
+            return true;
+        }
+
+        private synchronized void complete() {
+            completed.countDown();
+        }
+
+        /** Waits until the group is complete, and returns its keys. */
+        List<Entry> await() throws InterruptedException {
+            if (!completed.await(MAX_OPEN_MILLIS, TimeUnit.MILLISECONDS)) {
+                complete();
+            }
+            return entries;
+        }
+
+        /** The memory that the writes of the complete group take. */
+        synchronized int memoryBytes() {
+            return bytes + entries.size() * KEY_BYTES;
+        }
+    }
+
+    /** Starts the task that writes a new group. */
+    @FunctionalInterface
+    interface Starter {
+
+        void start(Group group) throws IOException;
+    }
+
+    /** Adds a key to the open group or to a new one, and returns true, unless the key must be written singly. */
+    boolean offer(Entry entry, Starter starter) throws IOException {
         if (entry.body().value().length() > MAX_VALUE_BYTES) {
             return false;
         }
-        if (singleKeysLeft > 0) {
-            singleKeysLeft--;
+        if (open != null && open.add(entry)) {
+            return true;
+        }
+        if (!areHelping && singleKeysLeft-- > 0) {
             return false;
         }
-        entries.add(entry);
-        bytes += entry.key().length() + entry.body().value().length();
+        singleKeysLeft = KEYS_BETWEEN_TESTS;
+        open = new Group();
+        open.add(entry);
+        starter.start(open);
         return true;
     }
 
-    boolean isComplete() {
-        return entries.size() == MAX_KEYS || bytes >= MAX_BYTES;
-    }
-
-    /** Removes the open group, which may be empty. */
-    Group take() {
-        Group group = new Group(entries, bytes + entries.size() * KEY_BYTES);
-        entries = new ArrayList<>();
-        bytes = 0;
-        singleKeysLeft = areHelping ? 0 : KEYS_BETWEEN_TESTS;
-        return group;
+    /** Completes the open group, because no more keys follow. */
+    void completeOpenGroup() {
+        if (open != null) {
+            open.complete();
+        }
     }
 
     /** Records how many of its keys a group has created. */
     void ended(int keys, int created) {
         areHelping = 2 * created >= keys;
-        if (areHelping) {
-            singleKeysLeft = 0;
-        }
     }
 }
