@@ -125,7 +125,8 @@ record Diagnosis(ClusterState state) {
             return loss + "All nodes are running, but some have a new data directory. Restart them with their"
                     + " original ones. Only if those are lost permanently, run: kadmos recover";
         }
-        return loss + "Bring back the nodes that are down. If they are running, check UDP between them and " + state.self()
+        return loss + "Bring back the nodes that are down. If they are running, check UDP between them and "
+                + state.self()
                 + ". Only if their disks are lost permanently, run: kadmos recover";
     }
 

@@ -85,7 +85,8 @@ final class SlotParts {
         acceptor = new ReconfigurationAcceptor(table);
         transfers = new TransferServer(context, outgoing);
         tombstones = new TombstoneCollection(context);
-        preCopies = new PreCopies(context, incoming);
+        preCopies = new PreCopies(context, incoming,
+                member -> membership.peer(member.node()).filter(Peer::isSuspect).isPresent());
         stateTransfers = new StateTransfers(context, incoming, this::activated);
         retirement = new Retirement(context, storage.metadata(), preCopies, outgoing::slotDone);
         gossip = new ConfigurationGossip(context, membership::contacts, rpc);

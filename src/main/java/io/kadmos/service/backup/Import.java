@@ -229,7 +229,8 @@ public final class Import {
     }
 
     private void add(Entry entry, Pipeline<Result> writes) throws IOException {
-        int groupWeight = Math.max(ImportGroups.MAX_MEMORY_BYTES, values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS);
+        int groupWeight = Math.max(ImportGroups.MAX_MEMORY_BYTES,
+                values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS);
         if (!groups.offer(entry, group -> writes.add(groupWeight, () -> write(group)))) {
             writes.add(weight(entry), () -> write(entry));
         }

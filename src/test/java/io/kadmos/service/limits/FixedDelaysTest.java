@@ -44,7 +44,8 @@ final class FixedDelaysTest {
     void slowSyncsDoNotCloseTheWindow(int gateways) {
         IntStream.range(0, gateways).forEach(_ -> connect(newWindow(), 32, "a", TRANSACTION));
 
-        assertThat(run(120, FixedDelaysTest::withSlowSyncs, 0.1).getCount()).isGreaterThan(ideal(120, gateways * 32, 600));
+        assertThat(run(120, FixedDelaysTest::withSlowSyncs, 0.1).getCount())
+                .isGreaterThan(ideal(120, gateways * 32, 600));
     }
 
     /** A far replica, slow reads and the wait for a frozen node all look like this. */

@@ -28,7 +28,7 @@ class DrainTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final PreCopies preCopies = new PreCopies(cluster.context, new TransferProgress());
+    private final PreCopies preCopies = new PreCopies(cluster.context, new TransferProgress(), _ -> false);
     private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, preCopies, _ -> {});
     private final DrainRelease releases = new DrainRelease(cluster.context, Stream::empty);
     private final AtomicInteger begun = new AtomicInteger();

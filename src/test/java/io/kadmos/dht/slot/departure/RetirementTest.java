@@ -29,7 +29,7 @@ class RetirementTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final PreCopies preCopies = new PreCopies(cluster.context, new TransferProgress());
+    private final PreCopies preCopies = new PreCopies(cluster.context, new TransferProgress(), _ -> false);
     private final List<Integer> toGo = new ArrayList<>();
     private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, preCopies, toGo::add);
 

@@ -46,7 +46,7 @@ class CoveredRowsTest {
     @MethodSource("seeds")
     void noPreCopyStateTransferOrAcceptanceStoresARowAboveTheCeiling(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        new PreCopies(joiner.context, new TransferProgress()).register(joiner);
+        new PreCopies(joiner.context, new TransferProgress(), _ -> false).register(joiner);
         joiner.context.table().onChange(new StateTransfers(joiner.context, new TransferProgress(), _ -> {})::changed);
         KEYS.forEach(key -> handover.giver.hold(key, later(1, random)));
         for (int step = 0; step < STEPS; step++) {

@@ -30,7 +30,7 @@ class PreCopiesTest {
     private final Queue<Response> refusals = new ArrayDeque<>();
     private final LoneReplica replica = new LoneReplica(
             request -> Objects.requireNonNullElse(refusals.poll(), new Response.Rows(List.of(), false)));
-    private final PreCopies preCopies = new PreCopies(replica.context, new TransferProgress());
+    private final PreCopies preCopies = new PreCopies(replica.context, new TransferProgress(), _ -> false);
 
     @Test
     void aJoinerReportsItsPreCopyAsCompleteUntilItDrains() {

@@ -28,7 +28,7 @@ class PreCopyProgressTest {
     private final Handover handover = new Handover(new SlotSpace(2));
     private final ThreeReplicaFixture trio = handover.trio;
     private final TransferProgress progress = new TransferProgress();
-    private final PreCopies preCopies = new PreCopies(handover.joiner.context, progress);
+    private final PreCopies preCopies = new PreCopies(handover.joiner.context, progress, _ -> false);
 
     @BeforeEach
     void start() {
@@ -54,7 +54,7 @@ class PreCopyProgressTest {
     @Test
     void slotsWithTheLargestValuesPreCopyAboutFourAtATime() {
         Handover dense = new Handover(new SlotSpace(4));
-        PreCopies many = new PreCopies(dense.joiner.context, progress);
+        PreCopies many = new PreCopies(dense.joiner.context, progress, _ -> false);
         many.register(dense.joiner);
         dense.slots.forEach(slot -> dense.offer(slot, 1_000_000));
         preCopy(dense, dense.slots);
@@ -68,7 +68,7 @@ class PreCopyProgressTest {
     @Test
     void aFewEmptySlotsBetweenLargeOnesDoNotLetManyPreCopyTogether() {
         Handover sparse = new Handover(new SlotSpace(6));
-        PreCopies many = new PreCopies(sparse.joiner.context, progress);
+        PreCopies many = new PreCopies(sparse.joiner.context, progress, _ -> false);
         many.register(sparse.joiner);
         sparse.slots.stream().filter(slot -> slot.index() % 16 == 0).forEach(slot -> sparse.offer(slot, 1_000_000));
         preCopy(sparse, sparse.slots);
@@ -79,7 +79,7 @@ class PreCopyProgressTest {
     @Test
     void afterALargeSlotSmallOnesPreCopyManyAtATimeAgain() {
         Handover mixed = new Handover(new SlotSpace(7));
-        new PreCopies(mixed.joiner.context, progress).register(mixed.joiner);
+        new PreCopies(mixed.joiner.context, progress, _ -> false).register(mixed.joiner);
         mixed.offer(SLOT, 200_000);
         preCopy(mixed, mixed.slots);
         assertThat(mixed.passAndCountScans(ofSeconds(5))).isGreaterThan(8);
