@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 
@@ -75,8 +74,23 @@ final class ProxyConfiguration {
                 .replace("health_timeout 2s", "health_timeout 1m");
     }
 
+    static String caddyWithTls(List<String> addresses, int managementPort, Path certificate, Path ca)
+            throws IOException {
+        String transport = blocks("caddyfile").getLast().replace("/etc/caddy/ca.crt", ca.toString())
+                .replace("9080", Integer.toString(managementPort));
+        return caddy(addresses, managementPort)
+                .replace("    encode ", "    tls " + certificate + " " + certificate + "\n    encode ")
+                .replace("transport http {\n", "transport http {\n" + transport + "\n");
+    }
+
     static String apache(List<String> addresses) throws IOException {
         return withNodes(blocks("apache").getFirst(), addresses);
+    }
+
+    static String apacheWithTls(List<String> addresses, Path certificate, Path ca) throws IOException {
+        String lines = blocks("apache").getLast().replace("/etc/apache2/proxy.pem", certificate.toString())
+                .replace("/etc/apache2/ca.crt", ca.toString());
+        return apache(addresses).replace("http://", "https://").replace("</VirtualHost>", lines + "\n</VirtualHost>");
     }
 
     private static List<String> traefikBlocks() throws IOException {
@@ -102,7 +116,7 @@ final class ProxyConfiguration {
     private static List<String> blocks(String proxy) throws IOException {
         List<String> blocks = ManualPage.blocks(Files.readString(Path.of("docs/reference/proxies.md")), proxy);
         assertThat(blocks).as("the configuration of %s, and its options", proxy)
-                .hasSize(Map.of("haproxy", 3, "nginx", 2).getOrDefault(proxy, 1));
+                .hasSize(proxy.equals("haproxy") ? 3 : 2);
         return blocks;
     }
 }

@@ -21,6 +21,7 @@ record ProxyProcess(Process process, int port) implements AutoCloseable {
     private static final String CADDY_OPTIONS = """
             {
                 admin off
+                auto_https off
                 default_bind 127.0.0.1
             }
             """;
@@ -35,7 +36,7 @@ record ProxyProcess(Process process, int port) implements AutoCloseable {
             """;
     /** The modules that Debian enables by default or for those in the manual, and those that the manual names. */
     private static final List<String> APACHE_MODULES = List.of("mpm_event", "authz_core", "filter", "slotmem_shm",
-            "proxy", "proxy_http", "proxy_balancer", "lbmethod_byrequests", "deflate");
+            "proxy", "proxy_http", "proxy_balancer", "lbmethod_byrequests", "deflate", "ssl");
 
     static ProxyProcess caddy(Path directory, String configuration) throws IOException {
         int port = FreePorts.draw();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.Tool;
 
-/** The documented HAProxy and Traefik with TLS, under a name that the certificate of the node lacks. */
+/** The documented HAProxy, Traefik, Caddy and Apache with TLS, under a name that the certificate of the node lacks. */
 @Tag("long")
 final class ProxyTlsIT {
 
@@ -46,6 +46,26 @@ final class ProxyTlsIT {
                     assertThat(Tool.named("curl").run("-sSi", "--noproxy", "*", "--cacert", proxy.toString(),
                             "--connect-to", "::127.0.0.1:" + traefik.port(), "https://kv.example/cluster").succeeded())
                             .containsPattern("^HTTP/\\S+ " + each.getValue());
+                }
+            }
+        }
+    }
+
+    @Test
+    void caddyAndApacheForwardARequestForTheNameOfTheProxy(@TempDir Path directory) throws Exception {
+        Path node = selfSign(directory, "localhost");
+        Path proxy = selfSign(directory, "kv.example");
+        try (RunningGateway gateway = RunningGateway.start("--server.ssl.certificate=" + node,
+                "--server.ssl.certificate-private-key=" + node)) {
+            List<String> nodes = List.of("127.0.0.1:" + gateway.port("local.server.port"));
+            try (ProxyProcess caddy = ProxyProcess.caddy(directory,
+                    ProxyConfiguration.caddyWithTls(nodes, gateway.port("local.management.port"), proxy, node));
+                    ProxyProcess apache = ProxyProcess.apache(directory,
+                            ProxyConfiguration.apacheWithTls(nodes, proxy, node))) {
+                for (ProxyProcess each : List.of(caddy, apache)) {
+                    assertThat(Tool.named("curl").run("-sSi", "--noproxy", "*", "--cacert", proxy.toString(),
+                            "--connect-to", "::127.0.0.1:" + each.port(), "https://kv.example/cluster").succeeded())
+                            .containsPattern("^HTTP/\\S+ 200");
                 }
             }
         }
