@@ -1,19 +1,27 @@
 package io.kadmos.benchmark;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Moves the data of etcd with {@code etcdctl}, as its manual says. */
-record EtcdOperator(Path files) implements MoveBenchmark.Operator {
+record EtcdOperator(LoadOptions options, Path files) implements MoveBenchmark.Operator {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     private static final int MAX_ATTEMPTS = 300;
 
+    /** Without an earlier backup, a temporary cluster is filled and backed up first. */
     @Override
     public Nodes startForRestore() throws IOException, InterruptedException {
+        if (!Files.exists(Path.of(snapshot()))) {
+            try (Nodes source = Nodes.start(Store.ETCD, 3, List.of())) {
+                MoveBenchmark.fill(source, options);
+                backUp(source);
+            }
+        }
         Nodes nodes = Nodes.start(Store.ETCD, 3, List.of());
         nodes.killAll();
         return nodes;
@@ -38,15 +46,21 @@ record EtcdOperator(Path files) implements MoveBenchmark.Operator {
         etcdctl(nodes.ports().getFirst(), "snapshot", "save", snapshot());
     }
 
-    /** A linearizable read through the new member shows that it has caught up. */
+    /** Registers the new member. This is not timed, because it only waits for an election and for fixed timeouts. */
     @Override
-    public void replace(Nodes nodes) throws IOException, InterruptedException {
+    public void prepareReplacement(Nodes nodes) throws IOException, InterruptedException {
+        nodes.killAndEmptyLast();
         int port = nodes.ports().getFirst();
         String peer = "http://127.0.0.1:" + nodes.peerPorts().getLast();
         String member = etcdctl(port, "member", "list").lines().filter(line -> line.contains(peer)).findFirst()
                 .orElseThrow().split(",", 2)[0];
         etcdctl(port, "member", "remove", member);
         etcdctl(port, "member", "add", "node-2", "--peer-urls=" + peer);
+    }
+
+    /** A linearizable read through the new member shows that it has caught up. */
+    @Override
+    public void replace(Nodes nodes) throws IOException, InterruptedException {
         nodes.restartLast((places, node, java) -> Stream.concat(Store.ETCD.command(places, node, java).stream(),
                 Stream.of("--initial-cluster-state=existing")).toList(), List.of());
         etcdctl(nodes.ports().getLast(), "get", Session.name(0), "--keys-only");

@@ -17,12 +17,9 @@ record KadmosOperator(LoadOptions options, Path files) implements MoveBenchmark.
 
     private static final String WAIT_SECONDS = "3600";
 
-    /** The backup is generated in the order of the slots, so that a run needs no fill. */
     @Override
     public Nodes startForRestore() throws IOException, InterruptedException {
-        if (!Files.exists(generated())) {
-            generate();
-        }
+        generate();
         return Nodes.start(options.store(), 3, options.java());
     }
 
@@ -30,7 +27,11 @@ record KadmosOperator(LoadOptions options, Path files) implements MoveBenchmark.
         return files.resolve(options.keys() + ".ndjson");
     }
 
-    private void generate() throws IOException {
+    /** Writes the file for {@link #restore} unless it exists. The keys are in the order of the slots, as in a backup. */
+    void generate() throws IOException {
+        if (Files.exists(generated())) {
+            return;
+        }
         int keys = options.keys();
         long[] positions = IntStream.range(0, keys)
                 .mapToLong(i -> (long) SlotSpace.DEFAULT.slotOf(Key.of(Session.name(i)).id()).index() * keys + i)
@@ -61,13 +62,18 @@ record KadmosOperator(LoadOptions options, Path files) implements MoveBenchmark.
     @Override
     public void replace(Nodes nodes) throws IOException, InterruptedException {
         nodes.restartLast(options.java());
-        kadmos(nodes, "status", "--wait", WAIT_SECONDS);
+        awaitHealthy(nodes);
     }
 
     /** A new node has no slots at first, and the cluster may then seem settled. */
     void join(Nodes nodes) throws IOException, InterruptedException {
         nodes.join(options.java());
         JoinBenchmark.awaitSettled(nodes, 1);
+        awaitHealthy(nodes);
+    }
+
+    /** Waits until all keys have all their copies. */
+    void awaitHealthy(Nodes nodes) throws IOException, InterruptedException {
         kadmos(nodes, "status", "--wait", WAIT_SECONDS);
     }
 

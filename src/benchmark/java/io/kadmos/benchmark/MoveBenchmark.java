@@ -20,8 +20,8 @@ import java.util.function.ToDoubleFunction;
  * {@code restore,replace,join,drain store=kadmos-released,kadmos-uncached,etcd keys=1000000 java=-Xmx512m}.
  *
  * <p>
- * The stores take turns. Each round begins with {@code fill} or {@code restore}. etcd needs {@code etcdctl}, has no
- * {@code join} and {@code drain}, and restores the file of an earlier {@code backup}.
+ * The stores take turns. Each round begins with {@code fill} or {@code restore}. etcd needs {@code etcdctl}, and
+ * has no {@code join} and {@code drain}.
  */
 public final class MoveBenchmark {
 
@@ -60,6 +60,11 @@ public final class MoveBenchmark {
 
         void backUp(Nodes nodes) throws IOException, InterruptedException;
 
+        /** Kills the last node, and deletes its directory. */
+        default void prepareReplacement(Nodes nodes) throws IOException, InterruptedException {
+            nodes.killAndEmptyLast();
+        }
+
         /** Replaces the last node, which is dead and whose directory is gone. */
         void replace(Nodes nodes) throws IOException, InterruptedException;
     }
@@ -86,7 +91,9 @@ public final class MoveBenchmark {
 
     private MoveBenchmark(LoadOptions options, Path files) {
         this.options = options;
-        this.operator = options.store().isKadmos() ? new KadmosOperator(options, files) : new EtcdOperator(files);
+        this.operator = options.store().isKadmos()
+                ? new KadmosOperator(options, files)
+                : new EtcdOperator(options, files);
     }
 
     /** Prints each step, and then the medians. Failures are the sums of all rounds. */
@@ -141,7 +148,7 @@ public final class MoveBenchmark {
                         ? Nodes.start(options.store(), 3, options.java())
                         : operator.startForRestore();
             }
-            case REPLACE, REPLACE_BUSY -> nodes.killAndEmptyLast();
+            case REPLACE, REPLACE_BUSY -> operator.prepareReplacement(nodes);
             case BACKUP, JOIN, DRAIN -> {}
         }
     }
@@ -150,7 +157,7 @@ public final class MoveBenchmark {
         CpuTime before = CpuTime.of(nodes.pids());
         long startNanos = System.nanoTime();
         Load.Outcome clients = switch (step) {
-            case FILL -> alone(this::fill);
+            case FILL -> alone(() -> fill(nodes, options));
             case RESTORE -> alone(() -> operator.restore(nodes));
             case BACKUP -> alone(() -> operator.backUp(nodes));
             case REPLACE -> beside(Work.MIX, CLIENT_RATE, () -> operator.replace(nodes));
@@ -167,7 +174,7 @@ public final class MoveBenchmark {
         System.out.println("  CPU seconds: " + used.describe(1e9) + "; first node: " + nodes.footprint());
     }
 
-    private void fill() throws InterruptedException {
+    static void fill(Nodes nodes, LoadOptions options) throws InterruptedException {
         if (options.valueBytes() <= MAX_BATCHED_BYTES) {
             new Load(nodes.ports(), options).fill();
         } else {

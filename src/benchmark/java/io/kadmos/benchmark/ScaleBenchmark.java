@@ -27,10 +27,10 @@ import io.kadmos.dht.record.SlotSpace;
  *
  * <p>
  * The arguments are a directory and {@link LoadOptions}, as in {@code /data/scale keys=1000000 rate=100}. The steps are
- * {@code fill}, {@code fill-by-slot FROM TO} (in the order of a restore, which is faster), {@code fill-large COUNT}
+ * {@code fill}, {@code generate} and {@code restore} (of a generated backup, which is faster), {@code fill-large COUNT}
  * (values of 50 MB), {@code fill-dense}, {@code fill-folders}, {@code folders ROUNDS}, {@code idle SECONDS},
- * {@code cpu ROUNDS}, {@code restart}, {@code list PREFIX}, {@code backup}, {@code evict}, {@code join} and
- * {@code drain}.
+ * {@code cpu ROUNDS}, {@code restart}, {@code replace}, {@code list PREFIX}, {@code backup}, {@code evict},
+ * {@code join} and {@code drain}.
  */
 public final class ScaleBenchmark {
 
@@ -47,6 +47,7 @@ public final class ScaleBenchmark {
     private final LoadOptions options;
     private final List<String> java;
     private final Nodes nodes;
+    private final KadmosOperator operator;
 
     @FunctionalInterface
     private interface Task {
@@ -59,6 +60,7 @@ public final class ScaleBenchmark {
         this.options = options;
         this.java = Stream.concat(options.java().stream(), Stream.of("-Dkadmos.policies.file=" + policies)).toList();
         this.nodes = Nodes.start(options.store(), options.nodes(), java, directory);
+        this.operator = new KadmosOperator(options, directory);
     }
 
     /** Takes a directory for the data, followed by the {@link LoadOptions} of the clients. */
@@ -82,7 +84,8 @@ public final class ScaleBenchmark {
         BulkWriter writer = new BulkWriter(nodes.ports().subList(0, options.nodes()));
         switch (step) {
             case "fill" -> writer.put(options.keys(), Session::name);
-            case "fill-by-slot" -> writer.putBySlot(arguments.nextInt(), arguments.nextInt());
+            case "generate" -> operator.generate();
+            case "restore" -> operator.restore(nodes);
             case "fill-large" -> writer.upload(arguments.nextInt(), i -> "file-" + i, LARGE_BYTES);
             case "fill-dense" -> fillFewSlots(writer);
             case "fill-folders" -> ListingBenchmark.fill(nodes);
@@ -90,6 +93,10 @@ public final class ScaleBenchmark {
             case "idle" -> idle(Duration.ofSeconds(arguments.nextInt()));
             case "cpu" -> cpu(arguments.nextInt());
             case "restart" -> withClients(this::restart);
+            case "replace" -> {
+                nodes.killAndEmptyLast();
+                withClients(this::replace);
+            }
             case "join" -> withClients(() -> JoinBenchmark.join(nodes, java));
             case "drain" -> withClients(() -> System.out.println("  " + Departure.of(nodes.ports().getLast())
                     + "; since the start: " + JoinBenchmark.pauses(nodes)));
@@ -136,6 +143,11 @@ public final class ScaleBenchmark {
     private void restart() throws IOException, InterruptedException {
         nodes.killLast();
         nodes.restartLast(java);
+    }
+
+    private void replace() throws IOException, InterruptedException {
+        nodes.restartLast(java);
+        operator.awaitHealthy(nodes);
     }
 
     private void evict(BulkWriter writer) throws IOException, InterruptedException {
