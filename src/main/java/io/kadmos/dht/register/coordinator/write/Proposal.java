@@ -224,6 +224,8 @@ final class Proposal {
      */
     Step follow(ReplicaValue predecessor, long hlc, TrustedTime now) {
         RecordHeader header = predecessor.header();
+        check(header == null || ballot.equals(header.accepted().successor()),
+                "a round without a PREPARE has the ballot directly above its predecessor (X13)");
         phase = new Phase.Deciding(header == null
                 ? new Promises(List.of(predecessor), false)
                 : Promises.ofUnchosen(predecessor.record(header.accepted())));

@@ -28,6 +28,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 import io.kadmos.dht.register.coordinator.write.Proposal.Step;
 import io.kadmos.dht.register.coordinator.write.RegisterOperation.Result;
 
@@ -48,6 +49,25 @@ class ProposalTest {
                         new Applied(version(1), true, null, OptionalLong.of(WriteHistory.beginningIn(EPOCH).fence(1)),
                                 null)),
                         2));
+    }
+
+    @Test
+    void skipsPrepareOnlyAtTheBallotDirectlyAboveItsPredecessor() {
+        StoredRecord own = record(3, "own");
+        ReplicaValue predecessor = new ReplicaValue(own.header(), own.body());
+        assertThatIllegalStateException().isThrownBy(() -> proposal.follow(predecessor, 11, TIME))
+                .withMessageContaining("X13");
+        assertThat(new Proposal(operation, CONFIGURATION, own.accepted().successor()).follow(predecessor, 11, TIME))
+                .isInstanceOf(Step.Accept.class);
+    }
+
+    @Test
+    void rejectsALaterPutAfterTheBatchWasProposed() {
+        proposal.onPrepareResponse(A, PROMISED, TIME);
+        proposal.onPrepareResponse(B, PROMISED, TIME);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> operation.overwriteWith(put("later", Conditions.NONE), version(2)))
+                .withMessageContaining("R36");
     }
 
     @Test
