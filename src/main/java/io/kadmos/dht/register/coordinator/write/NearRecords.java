@@ -55,7 +55,7 @@ final class NearRecords {
             ops.add(evicted.op());
         }
         Parallel.forEach(ops, ops.size(), (op, ended) -> {
-            Key key = run.records().keyOf(op);
+            Key key = run.idempotencyRecords().keyOf(op);
             run.gateway().members().ask(near, new Query(where, key, BodyInclusion.IF_SMALL), run.deadline().call(),
                     result -> {
                         if (result instanceof CallResult.Responded(Response.Current(var header, _, _), _)) {
@@ -71,7 +71,7 @@ final class NearRecords {
         if (isOwn ? row.header() == null : isRecordOf(Objects.requireNonNull(evicted), row, epoch)) {
             rows.add(new RowBallot(key, row.accepted(epoch)));
         } else if (!isOwn) {
-            run.records().noteMissing();
+            run.idempotencyRecords().noteMissing();
         }
     }
 

@@ -22,6 +22,7 @@ import io.kadmos.dht.rpc.CallResult;
 final class PreparePhase {
 
     private final ProposalRun run;
+    private final Shortcuts shortcuts;
     private final GatewayContext gateway;
     private final Prepare request;
     private final List<Member> members;
@@ -36,11 +37,12 @@ final class PreparePhase {
     PreparePhase(ProposalRun run, Prepare request, List<Member> members, int quorum,
             BiConsumer<Member, CallResult> responded, Runnable overdue) {
         this.run = run;
+        this.shortcuts = run.shortcuts();
         this.gateway = run.gateway();
         this.request = request;
         this.members = members;
         this.quorum = quorum;
-        this.triesEarlyAccept = run.triesEarlyAccept(members, quorum);
+        this.triesEarlyAccept = shortcuts.triesEarlyAccept(members, quorum);
         this.fanout = new Fanout(members, this::ask, responded, overdue);
     }
 
@@ -62,7 +64,7 @@ final class PreparePhase {
         if (!isNearOnly) {
             return;
         }
-        if (!(result instanceof CallResult.Responded(Response.Promised promise, _)) || !run.queuedWrites().isEmpty()) {
+        if (!(result instanceof CallResult.Responded(Response.Promised promise, _)) || !shortcuts.queuedWrites().isEmpty()) {
             askOthers();
             return;
         }
@@ -70,7 +72,7 @@ final class PreparePhase {
                 new ReplicaValue(promise.header(), null).history(request.where().epoch()));
         if (!records.areNeeded()) {
             askFar(records, proposeEarly);
-        } else if (!run.comparesRows(members.get(1))) {
+        } else if (!shortcuts.comparesRows(members.get(1))) {
             askOthers();
         } else {
             fanout.askFirst(gateway.loop(), hedgeDelay(), this::askOthers);
@@ -92,7 +94,7 @@ final class PreparePhase {
 
     /** A member that a long round has not asked would promise a competing round in the meantime (protocol.md R29). */
     private void askOthers() {
-        askFirstWave(run.isShareable() ? members.size() : quorum);
+        askFirstWave(shortcuts.isShareable() ? members.size() : quorum);
     }
 
     private void askFirstWave(int count) {
@@ -108,7 +110,7 @@ final class PreparePhase {
     private void ask(Member member, Consumer<CallResult> ended) {
         boolean wantsBody = gateway.members().isSelf(member)
                 || (run.operation().needsBody() && (isNearOnly || !triesEarlyAccept));
-        List<RowBallot> rows = requiredRows.isEmpty() || run.comparesRows(member) ? requiredRows : List.of();
+        List<RowBallot> rows = requiredRows.isEmpty() || shortcuts.comparesRows(member) ? requiredRows : List.of();
         BodyInclusion bodies = run.reliesOnOwnBody(members.getFirst()) && !gateway.members().isSelf(member)
                 ? BodyInclusion.IF_SMALL
                 : request.bodies();

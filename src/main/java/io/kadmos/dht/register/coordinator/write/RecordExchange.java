@@ -32,12 +32,12 @@ final class RecordExchange {
     private @Nullable FailureCause failure;
 
     RecordExchange(ProposalRun run, Promises promises, Ballot ballot) {
-        this.records = run.records();
+        this.records = run.idempotencyRecords();
         this.promises = promises;
         this.ballot = ballot;
         this.now = run.gateway().trustedTime();
         operations.add(run.operation());
-        for (Write queued : run.queuedWrites()) {
+        for (Write queued : run.shortcuts().queuedWrites()) {
             if (queued.isConditional()) {
                 operations.add(queued);
             } else if (applied < WriteHistory.REMEMBERED) {

@@ -18,10 +18,12 @@ import io.kadmos.dht.register.coordinator.write.RegisterOperation.Result;
 final class SharedRound {
 
     private final ProposalRun run;
+    private final Shortcuts shortcuts;
     private final Map<Write, Result> results = new LinkedHashMap<>();
 
     SharedRound(ProposalRun run) {
         this.run = run;
+        this.shortcuts = run.shortcuts();
     }
 
     /** Applies the queued writes in order to the record of the round's own write, and returns the last record. */
@@ -34,7 +36,7 @@ final class SharedRound {
         int epoch = first.accepted().epoch();
         GatewayContext gateway = run.gateway();
         StoredRecord record = first;
-        for (Write write : run.queuedWrites()) {
+        for (Write write : shortcuts.queuedWrites()) {
             // Updates of a large value are slow, and the gateway does not keep their results between rounds.
             if (record.body().value().length() > BodyInclusion.MEDIUM_BYTES) {
                 break;
@@ -54,9 +56,9 @@ final class SharedRound {
 
     /** Ends the queued writes that the successful round has decided, or whose idempotency records it has found. */
     void complete(int durable, int replicas) {
-        for (Write write : run.queuedWrites()) {
+        for (Write write : shortcuts.queuedWrites()) {
             write.recordedResult().ifPresent(result -> results.putIfAbsent(write, result));
         }
-        results.forEach((write, result) -> run.endQueued(write, new Ending.Succeeded(result, durable, replicas, null)));
+        results.forEach((write, result) -> shortcuts.endQueued(write, new Ending.Succeeded(result, durable, replicas, null)));
     }
 }

@@ -11,7 +11,7 @@ final class StoredAheadOfChoiceMutant {
     static StoredRecord extend(SharedRound round, StoredRecord first, Proposal proposal) {
         ProposalRun run = (ProposalRun) Private.get(round, "run");
         if (run.operation() instanceof Write) {
-            run.records().write(first.header().history().newest().getFirst(), _ -> {});
+            run.idempotencyRecords().write(first.header().history().newest().getFirst(), _ -> {});
         }
         return round.extend(first, proposal);
     }
