@@ -14,10 +14,10 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.Deadline;
-import io.kadmos.dht.register.coordinator.write.LockRound;
 import io.kadmos.dht.register.coordinator.write.ProposalRun;
 import io.kadmos.dht.register.coordinator.write.RegisterOperation;
-import io.kadmos.dht.register.coordinator.write.UnlockRound;
+import io.kadmos.dht.register.coordinator.write.ReleaseTransactionLock;
+import io.kadmos.dht.register.coordinator.write.TakeTransactionLock;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
@@ -68,10 +68,10 @@ public final class PredecessorScenarios {
     public static Optional<Boolean> lockReplaced(long seed) {
         PredecessorScenarios run = new PredecessorScenarios(seed);
         RegisterClient other = run.script.b.gateway();
-        boolean hasHappened = run.succeeds(run.gateway, new LockRound(FIRST, 1, LockRound.Intent.PUT, false))
-                && run.succeeds(other, new UnlockRound(FIRST, null))
-                && run.succeeds(other, new LockRound(SECOND, 2, LockRound.Intent.PUT, false))
-                && run.succeeds(run.gateway, new UnlockRound(SECOND, null));
+        boolean hasHappened = run.succeeds(run.gateway, new TakeTransactionLock(FIRST, 1, TakeTransactionLock.Intent.PUT, false))
+                && run.succeeds(other, new ReleaseTransactionLock(FIRST, null))
+                && run.succeeds(other, new TakeTransactionLock(SECOND, 2, TakeTransactionLock.Intent.PUT, false))
+                && run.succeeds(run.gateway, new ReleaseTransactionLock(SECOND, null));
         return Optional.of(run.script.c).filter(_ -> hasHappened)
                 .flatMap(member -> member.held(ThreeReplicaFixture.KEY))
                 .map(held -> held.header().lock() != null);

@@ -17,7 +17,7 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.register.coordinator.round.Permit;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
-import io.kadmos.dht.register.coordinator.write.IdentityRound;
+import io.kadmos.dht.register.coordinator.write.IdentityOperation;
 import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
 import io.kadmos.dht.register.coordinator.write.RegisterOperation;
 import io.kadmos.dht.register.coordinator.write.RegisterOperation.Result;
@@ -104,7 +104,7 @@ final class QuorumReads {
     }
 
     private void acceptAgain(Request read, Consumer<ReplicaValue> chosen) {
-        rounds.run(read.through, read.key, new IdentityRound(), read.deadline, ending -> {
+        rounds.run(read.through, read.key, new IdentityOperation(), read.deadline, ending -> {
             switch (ending) {
                 case Ending.Succeeded(Result.Kept(var held), _, _, _) -> chosen.accept(held);
                 case Ending.Succeeded _ -> throw new IllegalStateException("a read changed something");

@@ -24,7 +24,7 @@ import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.register.coordinator.write.ProposalRun;
-import io.kadmos.dht.register.coordinator.write.UnlockRound;
+import io.kadmos.dht.register.coordinator.write.ReleaseTransactionLock;
 import io.kadmos.dht.register.transaction.TransactionRecords.State;
 
 /**
@@ -119,15 +119,15 @@ public final class LockResolver implements LockHandler {
             case State.Open _ -> done.accept(new Ending.Undecided());
             case State.Unreadable(var reason) ->
                 done.accept(new Ending.Failed(deadline.hasPassed() ? NotApplied.Reason.CONFLICT : reason));
-            case State.Absent() -> unlock(key, new UnlockRound(lock.transaction(), null), deadline, done);
+            case State.Absent() -> unlock(key, new ReleaseTransactionLock(lock.transaction(), null), deadline, done);
             case State.Committed(var keys) -> unlock(key,
-                    new UnlockRound(lock.transaction(), keys.getOrDefault(key, Optional.empty()).orElse(null)),
+                    new ReleaseTransactionLock(lock.transaction(), keys.getOrDefault(key, Optional.empty()).orElse(null)),
                     deadline, done);
         }
     }
 
-    private void unlock(Key key, UnlockRound round, Deadline deadline, Consumer<Ending> done) {
-        registers.runPastLocks(key, round, 0, deadline, ending -> done.accept(switch (ending) {
+    private void unlock(Key key, ReleaseTransactionLock release, Deadline deadline, Consumer<Ending> done) {
+        registers.runPastLocks(key, release, 0, deadline, ending -> done.accept(switch (ending) {
             case ProposalRun.Ending.Succeeded _ -> new Ending.Removed();
             case ProposalRun.Ending.NothingDone(var reason) -> new Ending.Failed(reason);
             case ProposalRun.Ending.Uncertain() -> new Ending.Failed(NotApplied.Reason.TIMED_OUT);
@@ -145,7 +145,7 @@ public final class LockResolver implements LockHandler {
         switch (state) {
             case State.Open _, State.Unreadable _ -> unlocked.run();
             case State.Absent() -> Parallel.forEach(List.copyOf(locked), CONCURRENCY,
-                    (key, ended) -> unlock(key, new UnlockRound(transaction, null), deadline, _ -> ended.run()),
+                    (key, ended) -> unlock(key, new ReleaseTransactionLock(transaction, null), deadline, _ -> ended.run()),
                     unlocked);
             case State.Committed(var keys) -> apply(transaction, keys, deadline, unlocked);
         }
@@ -155,7 +155,7 @@ public final class LockResolver implements LockHandler {
             Runnable unlocked) {
         Set<Key> left = new HashSet<>(keys.keySet());
         Parallel.forEach(List.copyOf(keys.entrySet()), CONCURRENCY, (each, ended) -> unlock(each.getKey(),
-                new UnlockRound(transaction, each.getValue().orElse(null)), deadline, ending -> {
+                new ReleaseTransactionLock(transaction, each.getValue().orElse(null)), deadline, ending -> {
                     if (ending instanceof Ending.Removed) {
                         left.remove(each.getKey());
                     }

@@ -27,7 +27,7 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.coordinator.round.ReplicaValue;
-import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
+import io.kadmos.dht.register.coordinator.write.TakeTransactionLock.Intent;
 import io.kadmos.dht.register.transaction.Transaction.Comparison;
 import io.kadmos.dht.register.transaction.Transaction.Step;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;

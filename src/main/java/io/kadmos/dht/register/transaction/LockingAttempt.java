@@ -22,10 +22,10 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.coordinator.Observation;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.coordinator.round.Deadline;
-import io.kadmos.dht.register.coordinator.write.LockRound;
-import io.kadmos.dht.register.coordinator.write.LockRound.Intent;
 import io.kadmos.dht.register.coordinator.write.ProposalRun.Ending;
 import io.kadmos.dht.register.coordinator.write.RegisterOperation.Result;
+import io.kadmos.dht.register.coordinator.write.TakeTransactionLock;
+import io.kadmos.dht.register.coordinator.write.TakeTransactionLock.Intent;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Aborted;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Unknown;
@@ -59,7 +59,7 @@ final class LockingAttempt {
     private final Version id;
     private final LockedKeys locked;
     /** The rounds of the keys that may have the lock. */
-    private final SequencedMap<Key, LockRound> asked = new LinkedHashMap<>();
+    private final SequencedMap<Key, TakeTransactionLock> asked = new LinkedHashMap<>();
     private int locksHeld;
     private @Nullable FailureCause failure;
 
@@ -79,7 +79,7 @@ final class LockingAttempt {
 
     /** Whether the attempt has met the lock of another transaction. */
     boolean wasBlocked() {
-        return asked.values().stream().anyMatch(LockRound::wasBlocked);
+        return asked.values().stream().anyMatch(TakeTransactionLock::wasBlocked);
     }
 
     /** No key is locked before the record is chosen, because a lock without a record counts as aborted. */
@@ -104,9 +104,9 @@ final class LockingAttempt {
             ended.run();
             return;
         }
-        LockRound round = new LockRound(id, run.priority(), intent, registers.isRestored());
-        asked.put(key, round);
-        registers.runPastLocks(key, round, run.priority(), deadline, ending -> {
+        TakeTransactionLock operation = new TakeTransactionLock(id, run.priority(), intent, registers.isRestored());
+        asked.put(key, operation);
+        registers.runPastLocks(key, operation, run.priority(), deadline, ending -> {
             if (ending instanceof Ending.Succeeded(Result.Locked(var held, var isFull), _, _, _)) {
                 assert held.lock() != null && held.lock().transaction().equals(id)
                         : "an attempt reads each value under its own lock (X1)";

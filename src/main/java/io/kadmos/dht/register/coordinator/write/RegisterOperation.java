@@ -25,8 +25,8 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * promises of a quorum (protocol.md R7). Event loop only.
  */
 public sealed interface RegisterOperation
-        permits IdentityRound, SettlingRound, RestoringRound, DiscardCorruptRows, Write,
-        LockRound, UnlockRound, IdempotencyRecordWrite {
+        permits IdentityOperation, SettlingOperation, RestoringOperation, DiscardCorruptRows, Write,
+        TakeTransactionLock, ReleaseTransactionLock, IdempotencyRecordWrite {
 
     /** Decides what a round proposes at its ballot. */
     Decision decide(Promises promises, Ballot ballot, TrustedTime now);

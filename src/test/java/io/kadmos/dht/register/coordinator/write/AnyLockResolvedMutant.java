@@ -7,7 +7,7 @@ final class AnyLockResolvedMutant {
 
     private AnyLockResolvedMutant() {}
 
-    static boolean isOwn(UnlockRound round, TransactionLock lock) {
+    static boolean isOwn(ReleaseTransactionLock operation, TransactionLock lock) {
         return lock != null;
     }
 }

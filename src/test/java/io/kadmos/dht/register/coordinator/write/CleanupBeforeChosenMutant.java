@@ -9,7 +9,7 @@ final class CleanupBeforeChosenMutant {
 
     private CleanupBeforeChosenMutant() {}
 
-    static Decision confirm(UnlockRound round, Promises promises, Ballot ballot, TrustedTime now) {
+    static Decision confirm(ReleaseTransactionLock operation, Promises promises, Ballot ballot, TrustedTime now) {
         return new Decision.Resolution(new Result.Kept(promises.newest(ballot.epoch())));
     }
 }

@@ -10,9 +10,9 @@ final class ComparedKeyUnlockedMutant {
 
     private ComparedKeyUnlockedMutant() {}
 
-    static Decision decide(LockRound round, Promises promises, Ballot ballot, TrustedTime now) {
-        Decision decision = round.decide(promises, ballot, now);
-        return Private.get(round, "intent") == LockRound.Intent.READ
+    static Decision decide(TakeTransactionLock operation, Promises promises, Ballot ballot, TrustedTime now) {
+        Decision decision = operation.decide(promises, ballot, now);
+        return Private.get(operation, "intent") == TakeTransactionLock.Intent.READ
                 && decision instanceof Decision.Propose(var record, var result)
                         ? new Decision.Propose(new StoredRecord(record.header().unlocked(), record.body()), result)
                         : decision;

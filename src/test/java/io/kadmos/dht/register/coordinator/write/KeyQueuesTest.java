@@ -40,7 +40,7 @@ class KeyQueuesTest {
 
     @BeforeEach
     void occupyTheKey() {
-        enter(new IdentityRound());
+        enter(new IdentityOperation());
     }
 
     @Test
@@ -56,7 +56,7 @@ class KeyQueuesTest {
     @Test
     void reportsAnUnknownOutcomeOnlyForThatWriteAtTheDeadline() {
         enter(sent);
-        enter(new IdentityRound());
+        enter(new IdentityOperation());
         scheduler.runUntil(scheduler.nowNanos() + 2 * TIMEOUT.toNanos());
         assertThat(endings).containsExactlyInAnyOrder(new Ending.Uncertain(),
                 new Ending.NothingDone(Reason.TIMED_OUT));
@@ -65,7 +65,7 @@ class KeyQueuesTest {
     @Test
     void reportsAnUnknownOutcomeOnlyForThatWriteWhenTheQueueIsFull() {
         for (int i = 0; i <= KeyQueues.MAX_WAITING; i++) {
-            enter(new IdentityRound());
+            enter(new IdentityOperation());
         }
         enter(sent);
         assertThat(endings).containsExactly(new Ending.NothingDone(Reason.OVERLOADED), new Ending.Uncertain());

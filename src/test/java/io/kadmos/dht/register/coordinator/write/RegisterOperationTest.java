@@ -218,7 +218,7 @@ class RegisterOperationTest {
     @Test
     void anExpiredValueCountsAsAbsentAndGetsATombstone() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
-        Propose read = propose(new IdentityRound(), held(ended));
+        Propose read = propose(new IdentityOperation(), held(ended));
         assertThat(read.record().header().tombstone()).isTrue();
         assertThat(read.record().header().version().isOfExpiry()).isTrue();
         assertThat(((Result.Kept) read.result()).held().read().value()).isEmpty();
@@ -238,7 +238,7 @@ class RegisterOperationTest {
     @Test
     void nothingExpiresWithoutATrustedTime() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
-        Decision read = new IdentityRound().decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
+        Decision read = new IdentityOperation().decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
         assertThat(((Propose) read).record()).isEqualTo(ended.at(BALLOT));
         Decision put = write(put("new", CREATE_ONLY)).decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
         assertThat(((Propose) put).result()).isEqualTo(new Result.Failed(Optional.of(version(3))));
@@ -254,7 +254,7 @@ class RegisterOperationTest {
 
     @Test
     void settlingAcceptsTheNewestRecordAgainUnchanged() {
-        Propose propose = propose(new IdentityRound(), held(record(2, "two")), held(record(1, "one")));
+        Propose propose = propose(new IdentityOperation(), held(record(2, "two")), held(record(1, "one")));
         assertThat(propose.record()).isEqualTo(record(2, "two").at(BALLOT));
     }
 
@@ -262,7 +262,7 @@ class RegisterOperationTest {
     void anAbsentRowOutranksAStragglerOfAnOlderEpoch() {
         Ballot older = new Ballot(EPOCH - 1, BALLOT.hlc(), 7);
         ReplicaValue straggler = held(record(older, 1, "straggler", RecordHeader.NEVER));
-        Propose propose = propose(new IdentityRound(), straggler, ReplicaValue.NOTHING);
+        Propose propose = propose(new IdentityOperation(), straggler, ReplicaValue.NOTHING);
         assertThat(propose.record().header().tombstone()).isTrue();
         assertThat(propose.record().header().version().isOfExpiry()).isFalse();
         assertThat(((Result.Kept) propose.result()).held().read().value()).isEmpty();
@@ -274,7 +274,7 @@ class RegisterOperationTest {
         assertThat(write(put("new", Conditions.NONE)).decide(full, BALLOT, TIME)).isEqualTo(new Decision.Full());
         assertThat(write(new Mutation(OP, Conditions.NONE, new Effect.Delete())).decide(full, BALLOT, TIME))
                 .isInstanceOf(Propose.class);
-        assertThat(new IdentityRound().decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
+        assertThat(new IdentityOperation().decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
     }
 
     private static Write write(Mutation mutation) {

@@ -21,7 +21,7 @@ class RunEndsOnceTest {
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final List<Ending> endings = new ArrayList<>();
     private final ProposalRun run = new ProposalRun(trio.first.gateway().gateway(), ThreeReplicaFixture.KEY,
-            new IdentityRound(), Deadline.of(Call.within(TIMEOUT), trio), endings::add);
+            new IdentityOperation(), Deadline.of(Call.within(TIMEOUT), trio), endings::add);
 
     @BeforeEach
     void runToTheEnd() {

@@ -8,7 +8,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * An identity round that has a record accepted even if the key is absent. Its result therefore outranks every ACCEPT of
  * a round that had its promises earlier (protocol.md L5).
  */
-public record SettlingRound() implements RegisterOperation {
+public record SettlingOperation() implements RegisterOperation {
 
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {

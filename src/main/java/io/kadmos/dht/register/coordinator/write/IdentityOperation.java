@@ -10,7 +10,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  * Has a quorum accept the newest record again unchanged, so that the gateway may return it (protocol.md R8). A
  * tombstone replaces an expired value (protocol.md G5).
  */
-public record IdentityRound() implements RegisterOperation {
+public record IdentityOperation() implements RegisterOperation {
 
     /** An identity round fails early on a corrupt key, so that its repair can fetch the value while clients wait. */
     private static final Duration PATIENCE_OF_REPAIR = Duration.ofMillis(100);

@@ -17,7 +17,7 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
  *
  * @param write null if the transaction was aborted, or does not write the key
  */
-public record UnlockRound(Version transaction, @Nullable CommittedWrite write) implements RegisterOperation {
+public record ReleaseTransactionLock(Version transaction, @Nullable CommittedWrite write) implements RegisterOperation {
 
     @Override
     public boolean needsBody() {

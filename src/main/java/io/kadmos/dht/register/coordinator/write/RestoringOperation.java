@@ -11,11 +11,11 @@ import io.kadmos.dht.record.TrustedTime;
  * survives, and its ACCEPT restores the row (protocol.md R16). Any quorum is valid for a round, so the result is one
  * that a client's read could have had.
  */
-public record RestoringRound(Member omitted) implements RegisterOperation {
+public record RestoringOperation(Member omitted) implements RegisterOperation {
 
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
-        return new SettlingRound().decide(promises, ballot, now);
+        return new SettlingOperation().decide(promises, ballot, now);
     }
 
     /** The round fails if the other members are too few. */

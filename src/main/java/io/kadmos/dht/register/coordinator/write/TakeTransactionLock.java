@@ -17,10 +17,10 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 
 /**
  * Puts the lock of a transaction on a key, and returns the key's value (protocol.md X1). It can be repeated after any
- * failure. The write history cannot change under the lock, so this round prepares the history for one more write, and
+ * failure. The write history cannot change under the lock, so this operation prepares the history for one more write, and
  * every gateway can then apply that write with the same result. Event loop only.
  */
-public final class LockRound implements RegisterOperation {
+public final class TakeTransactionLock implements RegisterOperation {
 
     private final Version transaction;
     private final long priority;
@@ -35,11 +35,11 @@ public final class LockRound implements RegisterOperation {
     }
 
     /**
-     * A round for one attempt of a transaction.
+     * An operation for one attempt of a transaction.
      *
      * @param needsTimedChain whether the cluster was restored from a backup of another one (protocol.md R24)
      */
-    public LockRound(Version transaction, long priority, Intent intent, boolean needsTimedChain) {
+    public TakeTransactionLock(Version transaction, long priority, Intent intent, boolean needsTimedChain) {
         this.transaction = transaction;
         this.priority = priority;
         this.intent = intent;
