@@ -14,8 +14,8 @@ import org.mockito.invocation.InvocationOnMock;
 import org.mockito.stubbing.Answer;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.node.Node;
-import io.kadmos.dht.node.Snapshot;
 import io.kadmos.dht.node.UploadHandle;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.Mutation;
@@ -62,7 +62,7 @@ final class StoreGate {
             }
             if (name.equals("snapshot")) {
                 return hold(real, invocation, List.of(), false).thenApply(taken -> taken instanceof Optional<?> found
-                        ? found.map(snapshot -> around((Snapshot) snapshot))
+                        ? found.map(snapshot -> around((BackupSnapshot) snapshot))
                         : Optional.empty());
             }
             if (name.equals("transact")) {
@@ -74,8 +74,8 @@ final class StoreGate {
         });
     }
 
-    private Snapshot around(Snapshot real) {
-        return proxy(Snapshot.class, invocation -> List.of("list", "get").contains(invocation.getMethod().getName())
+    private BackupSnapshot around(BackupSnapshot real) {
+        return proxy(BackupSnapshot.class, invocation -> List.of("list", "get").contains(invocation.getMethod().getName())
                 ? hold(real, invocation, List.of(), false)
                 : invoke(real, invocation));
     }

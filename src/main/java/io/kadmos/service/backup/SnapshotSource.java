@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Snapshot;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.KeyPage;
@@ -41,7 +41,7 @@ final class SnapshotSource implements Export.Source, AutoCloseable {
     private final NodeCalls calls;
     private final Requester client;
     private final String prefix;
-    private final AtomicReference<@Nullable Snapshot> snapshot;
+    private final AtomicReference<@Nullable BackupSnapshot> snapshot;
 
     /** Takes the snapshot. */
     SnapshotSource(Export.Source current, LargeValues largeValues, Requester client, String prefix) {
@@ -87,7 +87,7 @@ final class SnapshotSource implements Export.Source, AutoCloseable {
 
     @Override
     public void download(Manifest manifest, ValueSink sink) throws IOException {
-        Snapshot taken = snapshot.get();
+        BackupSnapshot taken = snapshot.get();
         if (taken == null) {
             current.download(manifest, sink);
             return;
@@ -119,7 +119,7 @@ final class SnapshotSource implements Export.Source, AutoCloseable {
     }
 
     /** Returns an outcome of the successful type, or nothing if the snapshot cannot supply one. */
-    private <T> Optional<T> read(Class<T> success, Function<Snapshot, CompletableFuture<?>> request) {
+    private <T> Optional<T> read(Class<T> success, Function<BackupSnapshot, CompletableFuture<?>> request) {
         return Optional.ofNullable(snapshot.get()).<Object>map(taken -> calls.await(request.apply(taken), LIMIT))
                 .filter(success::isInstance).map(success::cast);
     }
@@ -127,7 +127,7 @@ final class SnapshotSource implements Export.Source, AutoCloseable {
     /** Frees the snapshot, if there still is one. */
     @Override
     public void close() {
-        Snapshot taken = snapshot.getAndSet(null);
+        BackupSnapshot taken = snapshot.getAndSet(null);
         if (taken != null) {
             taken.close();
         }

@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.node.ChunkSource;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
-import io.kadmos.dht.node.Snapshot;
 import io.kadmos.dht.node.UploadHandle;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
@@ -138,7 +138,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
     }
 
     /** Like the other {@code read}, for a whole large value of a snapshot. */
-    public void read(Requester requester, Snapshot snapshot, Manifest manifest, ValueSink sink) throws IOException {
+    public void read(Requester requester, BackupSnapshot snapshot, Manifest manifest, ValueSink sink) throws IOException {
         copy(new Chunks(requester, manifest, snapshot.download(manifest), 0, manifest.length()), sink);
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Snapshot;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.simulation.SimulationOptions;
@@ -89,7 +89,7 @@ public final class BackupClients {
         }).exceptionally(this::bug);
     }
 
-    private void read(Snapshot snapshot, BackupChecker.Backup backup) {
+    private void read(BackupSnapshot snapshot, BackupChecker.Backup backup) {
         var _ = new SnapshotReader(snapshot, "", CALL).read(slots).thenAccept(read -> {
             snapshot.close();
             workload.history().count(read.isPresent() ? "Backups" : "Backups lost");

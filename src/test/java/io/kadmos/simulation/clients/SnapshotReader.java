@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Snapshot;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
@@ -23,7 +23,7 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 
 /** Reads a snapshot as an export does: page by page, then the values that the pages lack, then their chunks. */
-public record SnapshotReader(Snapshot snapshot, String prefix, Call call) {
+public record SnapshotReader(BackupSnapshot snapshot, String prefix, Call call) {
 
     /** The values of some slots, with large values put together. The result is empty if the snapshot was lost. */
     public CompletableFuture<Optional<Map<Key, Body>>> read(Collection<Slot> slots) {

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.node.Node;
-import io.kadmos.dht.node.Snapshot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Slot;
@@ -56,7 +56,7 @@ public final class BusyBackups {
         for (int i = 0; i < BACKUPS; i++) {
             script.pass(Duration.ofMillis(30));
             int[] before = acknowledged.clone();
-            Snapshot snapshot = script.reply(node(i % CLIENTS).snapshot(CALL))
+            BackupSnapshot snapshot = script.reply(node(i % CLIENTS).snapshot(CALL))
                     .orElseThrow(() -> new DidNotHappenError("a snapshot is taken"));
             script.pass(Duration.ofMillis(30));
             Map<Key, Body> backup = script.reply(new SnapshotReader(snapshot, "", CALL).read(SLOTS))

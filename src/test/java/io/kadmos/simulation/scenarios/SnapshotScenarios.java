@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Snapshot;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.transaction.Review;
 import io.kadmos.dht.storage.DurableRows;
@@ -36,7 +36,7 @@ public final class SnapshotScenarios {
             script.put(0, "old");
             script.put(0, other.text(), "old");
             commitAtOneMember(script, other, nearest.getLast(), nearest.get(1));
-            Snapshot snapshot = take(script, nearest.getFirst());
+            BackupSnapshot snapshot = take(script, nearest.getFirst());
             Partition withoutHolder = script.isolate(nearest.get(1));
             String first = read(script, snapshot, Key.of(script.key()));
             script.heal(withoutHolder);
@@ -81,7 +81,7 @@ public final class SnapshotScenarios {
     public static Ending restartAfterTheSnapshot(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
             script.put(0, "old");
-            Snapshot snapshot = take(script, 0);
+            BackupSnapshot snapshot = take(script, 0);
             for (int machine : List.of(1, 2)) {
                 script.restart(machine);
                 script.untilReady();
@@ -100,7 +100,7 @@ public final class SnapshotScenarios {
             script.put(0, "old");
             script.pass(Duration.ofSeconds(1));
             Partition late = script.cut((from, to) -> from == 0 && to == 2);
-            CompletableFuture<Optional<Snapshot>> taking = script.machine(0).node().orElseThrow().snapshot(CALL);
+            CompletableFuture<Optional<BackupSnapshot>> taking = script.machine(0).node().orElseThrow().snapshot(CALL);
             script.pass(Duration.ofMillis(20));
             script.freeze(0);
             script.heal(late);
@@ -157,12 +157,12 @@ public final class SnapshotScenarios {
         });
     }
 
-    private static Snapshot take(ScriptedScenario script, int through) {
+    private static BackupSnapshot take(ScriptedScenario script, int through) {
         return script.reply(script.machine(through).node().orElseThrow().snapshot(CALL))
                 .orElseThrow(() -> new DidNotHappenError("node-" + through + " takes a snapshot"));
     }
 
-    private static String read(ScriptedScenario script, Snapshot snapshot, Key key) {
+    private static String read(ScriptedScenario script, BackupSnapshot snapshot, Key key) {
         if (script.reply(snapshot.get(key, CALL)) instanceof Read(var value)) {
             return Steps.text(value);
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Snapshot;
+import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.Mutation;
@@ -67,7 +67,7 @@ class SnapshotTest {
         nodes.delete(0, "a/deleted");
         nodes.write(0, "a/expired", nodes.mutation(new Mutation.Effect.Put(Scenario.body("e"), Duration.ofMillis(1))));
         nodes.pass(Duration.ofMillis(10));
-        Snapshot snapshot = take(0);
+        BackupSnapshot snapshot = take(0);
         nodes.put(1, "a/1", "changed");
         nodes.put(1, "a/new", "new");
         nodes.delete(1, "a/99");
@@ -78,9 +78,9 @@ class SnapshotTest {
     @Test
     void isTakenBesideADeadNodeAndSurvivesOneRestart() {
         nodes.put(0, KEY.text(), "old");
-        Snapshot ofAll = take(0);
+        BackupSnapshot ofAll = take(0);
         nodes.machine(1).crash();
-        Snapshot ofTwo = take(0);
+        BackupSnapshot ofTwo = take(0);
         nodes.cluster().bootAll();
         nodes.untilReady();
         nodes.put(0, KEY.text(), "new");
@@ -100,7 +100,7 @@ class SnapshotTest {
     void isRefusedAtOnceIfMostDisksAreFull() {
         nodes.machine(1).disk().full(true);
         nodes.machine(2).disk().full(true);
-        CompletableFuture<Optional<Snapshot>> taken = nodes.machine(0).node().orElseThrow().snapshot(CALL);
+        CompletableFuture<Optional<BackupSnapshot>> taken = nodes.machine(0).node().orElseThrow().snapshot(CALL);
         nodes.pass(Duration.ofMillis(50));
 
         assertThat(taken).isCompletedWithValue(Optional.empty());
@@ -108,7 +108,7 @@ class SnapshotTest {
 
     @Test
     void isFreedWhenItIsClosed() {
-        Snapshot snapshot = take(0);
+        BackupSnapshot snapshot = take(0);
         assertThat(openSnapshots()).isEqualTo(3);
         snapshot.close();
         nodes.pass(Duration.ofMillis(50));
@@ -119,7 +119,7 @@ class SnapshotTest {
     @Test
     void isKeptWhileItIsReadAndFreedAMinuteAfterTheLastRead() {
         nodes.put(0, KEY.text(), "old");
-        Snapshot snapshot = take(0);
+        BackupSnapshot snapshot = take(0);
         for (int i = 0; i < 3; i++) {
             nodes.pass(Duration.ofSeconds(40));
             assertThat(read(snapshot)).isEqualTo("old");
@@ -174,12 +174,12 @@ class SnapshotTest {
         assertThat(nodes.cluster().isSettled()).as("all slots have moved").isFalse();
     }
 
-    private Snapshot take(int through) {
+    private BackupSnapshot take(int through) {
         nodes.pass(Duration.ofMillis(1));
         return nodes.join(nodes.machine(through).node().orElseThrow().snapshot(CALL)).orElseThrow();
     }
 
-    private String read(Snapshot snapshot) {
+    private String read(BackupSnapshot snapshot) {
         return nodes.join(snapshot.get(KEY, CALL)) instanceof Read(var value) ? Steps.text(value) : "lost";
     }
 

@@ -1,4 +1,4 @@
-package io.kadmos.dht.register.snapshot;
+package io.kadmos.dht.register.backup;
 
 import java.util.function.Consumer;
 

@@ -31,7 +31,7 @@ import io.kadmos.service.limits.Reserved;
  * {@code ?wait}, it is a long poll. Thread-safe.
  */
 @Component
-public record Snapshots(KeyValueService service, LongPolls waits) {
+public record PrefixSnapshots(KeyValueService service, LongPolls waits) {
 
     /** Writes the response. */
     void handle(Exchange exchange, Query parameters, ListingQuery query, PageFormat format) throws IOException {

@@ -3,6 +3,6 @@
  * the same moment, {@code SnapshotServer} keeps them, and {@code ClusterSnapshot} reads them. Event loop only.
  */
 @NullMarked
-package io.kadmos.dht.register.snapshot;
+package io.kadmos.dht.register.backup;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.kadmos.dht.register.snapshot;
+package io.kadmos.dht.register.backup;
 
 /** Mutant: a node keeps the snapshot of a hold that has timed out. */
 final class ExpiredHoldCountsMutant {

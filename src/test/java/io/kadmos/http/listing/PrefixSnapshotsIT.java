@@ -27,7 +27,7 @@ import io.kadmos.http.TokenFile;
 import io.kadmos.service.limits.Admission;
 
 /** {@code GET /kv/?consistency=snapshot} on one node with tokens. */
-final class SnapshotsIT {
+final class PrefixSnapshotsIT {
 
     private static final String ADMIN = "Authorization: Bearer the-token-of-admin";
     private static final String READER = "Authorization: Bearer the-token-of-reader";

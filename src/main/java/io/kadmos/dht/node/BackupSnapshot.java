@@ -10,7 +10,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.ReadOutcome;
-import io.kadmos.dht.register.snapshot.ClusterSnapshot;
+import io.kadmos.dht.register.backup.ClusterSnapshot;
 
 /**
  * The keys of the whole cluster at one moment, read through a {@link Node} (protocol.md §14). Each read retries until
@@ -18,13 +18,13 @@ import io.kadmos.dht.register.snapshot.ClusterSnapshot;
  * The nodes keep it for a minute after the latest read, unless they run out of space. The caller must always close it.
  * Thread-safe.
  */
-public final class Snapshot implements AutoCloseable {
+public final class BackupSnapshot implements AutoCloseable {
 
     private final NodeExecutor node;
     /** Event loop only. */
     private final ClusterSnapshot snapshot;
 
-    Snapshot(NodeExecutor node, ClusterSnapshot snapshot) {
+    BackupSnapshot(NodeExecutor node, ClusterSnapshot snapshot) {
         this.node = node;
         this.snapshot = snapshot;
     }

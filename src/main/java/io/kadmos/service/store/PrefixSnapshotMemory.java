@@ -8,12 +8,12 @@ import io.kadmos.service.limits.MemoryBudget;
 import io.kadmos.service.limits.Reserved;
 
 /** Reserves the memory of a snapshot once, however many requests share it. Thread-safe. */
-final class SnapshotMemory {
+final class PrefixSnapshotMemory {
 
     private final MemoryBudget budget;
     private final IdentityHashMap<RangePage, Integer> holders = new IdentityHashMap<>();
 
-    SnapshotMemory(MemoryBudget budget) {
+    PrefixSnapshotMemory(MemoryBudget budget) {
         this.budget = budget;
     }
 

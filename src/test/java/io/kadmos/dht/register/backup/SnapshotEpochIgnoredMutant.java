@@ -1,4 +1,4 @@
-package io.kadmos.dht.register.snapshot;
+package io.kadmos.dht.register.backup;
 
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Slot;

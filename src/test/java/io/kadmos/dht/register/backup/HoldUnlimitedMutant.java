@@ -1,4 +1,4 @@
-package io.kadmos.dht.register.snapshot;
+package io.kadmos.dht.register.backup;
 
 /** Mutant: a hold lasts until its gateway ends it. */
 final class HoldUnlimitedMutant {
