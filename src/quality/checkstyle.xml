@@ -76,6 +76,11 @@
             <message key="name.invalidPattern" value="The name ''{0}'' begins or ends with a word that says nothing: name what the type is."/>
         </module>
 
+        <module name="ConstantName">
+            <property name="format" value="^(?!(.*_)?(MOST|LEAST|LONGEST|SHORTEST|LARGEST|SMALLEST|AT_ONCE|UNDER_WAY)(_|$))"/>
+            <message key="name.invalidPattern" value="The name of the limit ''{0}'' must begin with MAX_, MIN_ or MAX_CONCURRENT_."/>
+        </module>
+
         <module name="MissingJavadocType">
             <property name="scope" value="public"/>
         </module>

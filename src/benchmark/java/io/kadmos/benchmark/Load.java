@@ -33,7 +33,7 @@ final class Load {
     private static final int FILLING_ATTEMPTS = 10;
     private static final int DIGITS = 3;
     /** Thousands of platform threads would take a third of the machine from the nodes. */
-    private static final int MOST_PLATFORM_THREADS = 100;
+    private static final int MAX_PLATFORM_THREADS = 100;
 
     private final List<Integer> ports;
     private final LoadOptions options;
@@ -173,7 +173,7 @@ final class Load {
     }
 
     static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
-        try (ExecutorService threads = clients > MOST_PLATFORM_THREADS
+        try (ExecutorService threads = clients > MAX_PLATFORM_THREADS
                 ? Executors.newVirtualThreadPerTaskExecutor()
                 : Executors.newFixedThreadPool(clients)) {
             List<T> results = new ArrayList<>();

@@ -75,8 +75,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
         if (!stores.stream().allMatch(store -> works.stream().allMatch(work -> work.runsOn(store)))) {
             throw new IllegalArgumentException("each of " + stores + " must support all of " + works);
         }
-        if (works.contains(Work.BATCH) && number(given, "value-bytes") > Session.MOST_BYTES_IN_A_LINE) {
-            throw new IllegalArgumentException("batches have values of up to " + Session.MOST_BYTES_IN_A_LINE);
+        if (works.contains(Work.BATCH) && number(given, "value-bytes") > Session.MAX_BYTES_IN_A_LINE) {
+            throw new IllegalArgumentException("batches have values of up to " + Session.MAX_BYTES_IN_A_LINE);
         }
         List<LoadOptions> clusters = new ArrayList<>();
         for (Store store : stores) {

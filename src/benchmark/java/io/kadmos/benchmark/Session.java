@@ -14,7 +14,7 @@ final class Session implements AutoCloseable {
     static final int OPERATIONS_OF_A_BATCH = 100;
 
     /** With larger values, several concurrent batches would exceed a node's admission limit. */
-    static final int MOST_BYTES_IN_A_LINE = 4 << 10;
+    static final int MAX_BYTES_IN_A_LINE = 4 << 10;
 
     private static final int FIRST_FAILURE = 400;
     private static final int PRECONDITION_FAILED = 412;
@@ -111,7 +111,7 @@ final class Session implements AutoCloseable {
 
     /** Writes the keys, in one request if the store supports that. Returns whether all were written. */
     boolean write(int... keys) throws IOException {
-        if (store.isKadmos() && options.valueBytes() <= MOST_BYTES_IN_A_LINE) {
+        if (store.isKadmos() && options.valueBytes() <= MAX_BYTES_IN_A_LINE) {
             return isBatchRight(keys,
                     key -> "{\"put\":\"" + name(key) + "\",\"text\":\"" + text(value(key, options)) + "\"}\n");
         }

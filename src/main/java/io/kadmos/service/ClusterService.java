@@ -47,7 +47,7 @@ public final class ClusterService {
 
     /** Longer than it takes to suspect a node that has just died. */
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(8);
-    private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(50);
+    private static final Duration MAX_RECOVERY = Duration.ofSeconds(50);
 
     private final Node node;
     private final NodeCalls calls;
@@ -120,8 +120,8 @@ public final class ClusterService {
      * {@link Problem}, and the recovery continues in the node.
      */
     public RecoveryOutcome recover(RecoveryOrder order) {
-        return calls.await(node.recover(order), LONGEST_RECOVERY, () -> new Problem(Kind.RECOVERY_REFUSED,
-                "the recovery is still running after " + LONGEST_RECOVERY.toSeconds() + " seconds; repeat the"
+        return calls.await(node.recover(order), MAX_RECOVERY, () -> new Problem(Kind.RECOVERY_REFUSED,
+                "the recovery is still running after " + MAX_RECOVERY.toSeconds() + " seconds; repeat the"
                         + " request later"));
     }
 

@@ -32,7 +32,7 @@ final class SigningKeys implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMinutes(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
     /** Anyone can send a token with an unknown key ID, so the fetches and the waiting requests are limited. */
-    private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MIN_INTERVAL = Duration.ofSeconds(2);
     private static final int MAX_WAITING = 32;
     private static final Duration MAX_WAIT = Duration.ofSeconds(8);
     private static final int MIN_RSA_BITS = 2_048;
@@ -88,7 +88,7 @@ final class SigningKeys implements AutoCloseable {
             while (!isClosed) {
                 demand.drainPermits();
                 Objects.requireNonNull(next.getAndSet(new CompletableFuture<>())).complete(fetch());
-                Thread.sleep(SHORTEST_INTERVAL);
+                Thread.sleep(MIN_INTERVAL);
                 var _ = demand.tryAcquire((isFailing() ? RETRY_INTERVAL : INTERVAL).toSeconds(), TimeUnit.SECONDS);
             }
         } catch (InterruptedException _) {

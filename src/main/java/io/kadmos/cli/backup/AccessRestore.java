@@ -25,7 +25,7 @@ import io.kadmos.format.Json;
 final class AccessRestore {
 
     /** Each change takes more than three seconds. */
-    private static final int AT_ONCE = 8;
+    private static final int MAX_CONCURRENT_CHANGES = 8;
 
     @Option(names = "--tokens", description = "Also restore the stored tokens and the revocations.")
     boolean restoresTokens;
@@ -121,7 +121,7 @@ final class AccessRestore {
 
     private static <T> void sendAll(List<T> changes, Function<T, Json> request) {
         try {
-            var _ = changes.stream().gather(Gatherers.mapConcurrent(AT_ONCE, request)).toList();
+            var _ = changes.stream().gather(Gatherers.mapConcurrent(MAX_CONCURRENT_CHANGES, request)).toList();
         } catch (ClientFailure failure) {
             throw new Failure("cannot restore all tokens and revocations, so no key was written: "
                     + failure.getMessage());

@@ -35,7 +35,7 @@ public record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWa
      * With a smaller heap, a node logs a warning and uses the shares of this size. {@code -Xmx64m} is enough for a
      * single node with 1 MiB values; the JVM reports up to 4 MiB less than that.
      */
-    static final long LEAST_BYTES = 60L << 20;
+    static final long MIN_BYTES = 60L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapShares.class);
     /** Classes, beans, connection buffers and per-request allocations other than values: measured, rounded up. */
@@ -60,16 +60,16 @@ public record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWa
 
     /** The shares of the smallest supported heap. */
     public static HeapShares smallest() {
-        return of(LEAST_BYTES);
+        return of(MIN_BYTES);
     }
 
     /** Computes the shares for a node that may use the given number of heap bytes. */
     public static HeapShares of(long availableBytes) {
-        if (availableBytes < LEAST_BYTES) {
+        if (availableBytes < MIN_BYTES) {
             LOG.warn("a heap of {} MiB may run out under load; set -Xmx64m or more, or give the container at least 128"
                     + " MiB (see also kadmos.limits.heap-share)", availableBytes / MIB);
         }
-        long heapBytes = Math.max(availableBytes, LEAST_BYTES);
+        long heapBytes = Math.max(availableBytes, MIN_BYTES);
         long rest = heapBytes - PROGRAM_BYTES;
         long sixteenth = rest / 16;
         return new HeapShares(

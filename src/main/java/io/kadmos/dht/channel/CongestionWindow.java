@@ -10,7 +10,7 @@ final class CongestionWindow {
     /** The initial window (RFC 9002 §7.2). */
     static final int FIRST_PARTS = 10;
     /** The minimum window, which must cover the parts that a peer acknowledges together. */
-    static final int LEAST_PARTS = 2 * InboundMessage.PARTS_PER_ACK;
+    static final int MIN_PARTS = 2 * InboundMessage.PARTS_PER_ACK;
 
     /** A larger window grows by one part per round trip for each multiple of this size, after RFC 3649. */
     private static final int LARGE_PARTS = 128;
@@ -56,7 +56,7 @@ final class CongestionWindow {
 
     /** Called on loss, once for all parts that were in flight together. */
     void reduce() {
-        int least = lossAllowance > 0 ? Math.min(parts, SMALL_PARTS) : LEAST_PARTS;
+        int least = lossAllowance > 0 ? Math.min(parts, SMALL_PARTS) : MIN_PARTS;
         parts = Math.max((int) (parts * KEPT_ON_LOSS), least);
         slowStartEnd = parts;
         arrived = 0;
@@ -65,7 +65,7 @@ final class CongestionWindow {
     /** Called when nothing has arrived in time. The peer has probably only paused, so the window recovers quickly. */
     void halveBriefly() {
         slowStartEnd = Math.max(slowStartEnd, parts);
-        parts = Math.max(parts / 2, LEAST_PARTS);
+        parts = Math.max(parts / 2, MIN_PARTS);
         arrived = 0;
     }
 }

@@ -19,7 +19,7 @@ import io.kadmos.dht.runtime.Transport;
 final class OutboundMessages {
 
     /** The memory budget is shared by at least this many peers, so that one unresponsive peer cannot exhaust it. */
-    static final int PEERS_AT_LEAST = 4;
+    static final int MIN_SHARING_PEERS = 4;
     /** Maximum number of peers whose path state is kept between messages. */
     private static final int MAX_PATHS = 1_024;
 
@@ -45,7 +45,7 @@ final class OutboundMessages {
             Predicate<Id> understandsProbes) {
         this.baseDatagramBytes = settings.maxDatagramBytes();
         this.maxBytes = settings.sendingBytes();
-        this.maxBytesPerPeer = Math.max(maxBytes / PEERS_AT_LEAST, Channel.MAX_MESSAGE_BYTES);
+        this.maxBytesPerPeer = Math.max(maxBytes / MIN_SHARING_PEERS, Channel.MAX_MESSAGE_BYTES);
         this.idleNanos = settings.largeMessageIdle().toNanos();
         this.outboxes = outboxes;
         this.transport = transport;

@@ -27,7 +27,7 @@ final class PathSize {
     /** The path loses batches if this many checks in a row arrive with all their probes except the batch. */
     private static final int MAX_SINGLES = 6;
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long MAX_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final int baseBytes;
     private final BooleanSupplier understandsProbes;
@@ -71,7 +71,7 @@ final class PathSize {
             return List.of();
         }
         searchDueNanos = nowNanos + pauseNanos;
-        pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+        pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
         isSearching = true;
         return CANDIDATES.stream().filter(size -> size > bytes).toList();
     }

@@ -16,14 +16,14 @@ import io.kadmos.dht.id.Key;
 public record KeyPrefixes(List<Bytes> prefixes) {
 
     /** Enough to keep several ranges separate, but few enough to compare with every written key. */
-    public static final int MOST = 32;
+    public static final int MAX_PREFIXES = 32;
     /** No key at all. */
     public static final KeyPrefixes NONE = new KeyPrefixes(List.of());
 
     /** Copies the prefixes and checks their number and length. */
     public KeyPrefixes {
-        if (prefixes.size() > MOST || prefixes.stream().anyMatch(prefix -> prefix.length() > Key.MAX_BYTES)) {
-            throw new IllegalArgumentException("at most " + MOST + " prefixes of at most " + Key.MAX_BYTES
+        if (prefixes.size() > MAX_PREFIXES || prefixes.stream().anyMatch(prefix -> prefix.length() > Key.MAX_BYTES)) {
+            throw new IllegalArgumentException("at most " + MAX_PREFIXES + " prefixes of at most " + Key.MAX_BYTES
                     + " bytes are allowed; got " + prefixes.size() + " prefixes");
         }
         prefixes = List.copyOf(prefixes);
@@ -35,7 +35,7 @@ public record KeyPrefixes(List<Bytes> prefixes) {
         int tooLong = Key.MAX_BYTES + 1;
         while (tooLong - fits > 1) {
             int length = (fits + tooLong) / 2;
-            if (cut(wanted, length).size() <= MOST) {
+            if (cut(wanted, length).size() <= MAX_PREFIXES) {
                 fits = length;
             } else {
                 tooLong = length;

@@ -16,7 +16,7 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 final class UnreadableRanges {
 
     /** Tracking more ranges would add no information. */
-    private static final int MOST = 16;
+    private static final int MAX_RANGES = 16;
 
     private final Disk disk;
     private final List<Range> ranges = new ArrayList<>();
@@ -31,7 +31,7 @@ final class UnreadableRanges {
 
     /** Records a range that could not be read. */
     void add(byte[] from, byte[] to, Bounds bounds, long second) {
-        if (ranges.size() < MOST && ranges.stream().noneMatch(known -> Arrays.equals(known.from(), from))) {
+        if (ranges.size() < MAX_RANGES && ranges.stream().noneMatch(known -> Arrays.equals(known.from(), from))) {
             ranges.add(new Range(from, to, bounds, second));
         }
     }

@@ -23,10 +23,10 @@ final class RequestGate implements Executor {
 
     /** Half of the calls that a node may have open to one peer, because the slowest replica responds later. */
     static final int MAX_RUNNING = 128;
-    static final Duration SHORTEST_TURN = Duration.ofMillis(100);
-    static final Duration LONGEST_TURN = Duration.ofSeconds(1);
+    static final Duration MIN_TURN = Duration.ofMillis(100);
+    static final Duration MAX_TURN = Duration.ofSeconds(1);
     /** After this time a request starts regardless, so that the node's other limits can reject it. */
-    static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     private static final int TURN_FACTOR = 4;
     /** The estimate of the quartile moves up by this fraction per request, and down three times as fast. */
@@ -39,13 +39,13 @@ final class RequestGate implements Executor {
     private final Queue<Turn> waiting = new ArrayDeque<>();
     /** The oldest comes first. */
     private final SequencedSet<Turn> running = new LinkedHashSet<>();
-    private long turnNanos = SHORTEST_TURN.toNanos();
+    private long turnNanos = MIN_TURN.toNanos();
     private boolean isCheckScheduled;
 
     /**
      * Creates a gate. It does not limit the number of waiting tasks, because each belongs to a connection.
      *
-     * @param timer runs a task after a small part of {@link #SHORTEST_TURN}
+     * @param timer runs a task after a small part of {@link #MIN_TURN}
      */
     RequestGate(Executor threads, Executor timer, LongSupplier nanoTime) {
         this.threads = threads;
@@ -108,8 +108,8 @@ final class RequestGate implements Executor {
         if (isComplete) {
             long step = turnNanos / STEP_DIVISOR;
             boolean wasFast = TURN_FACTOR * (nanoTime.getAsLong() - turn.sinceNanos) < turnNanos;
-            turnNanos = Math.clamp(turnNanos + (wasFast ? -3 * step : step), SHORTEST_TURN.toNanos(),
-                    LONGEST_TURN.toNanos());
+            turnNanos = Math.clamp(turnNanos + (wasFast ? -3 * step : step), MIN_TURN.toNanos(),
+                    MAX_TURN.toNanos());
         }
     }
 
@@ -121,7 +121,7 @@ final class RequestGate implements Executor {
         long nowNanos = nanoTime.getAsLong();
         if (running.size() >= MAX_RUNNING) {
             if (nowNanos - running.getFirst().sinceNanos < turnNanos
-                    && nowNanos - next.sinceNanos < LONGEST_WAIT.toNanos()) {
+                    && nowNanos - next.sinceNanos < MAX_WAIT.toNanos()) {
                 scheduleCheck();
                 return null;
             }

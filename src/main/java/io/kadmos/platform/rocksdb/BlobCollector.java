@@ -48,7 +48,7 @@ final class BlobCollector implements AutoCloseable {
     /** The least share of garbage for which a file is emptied when space is short. */
     private static final double URGENT_SHARE = 0.05;
     /** Less garbage is not worth moving values. */
-    private static final long LEAST_GARBAGE_BYTES = 1 << 20;
+    private static final long MIN_GARBAGE_BYTES = 1 << 20;
     /** Limits what a pass writes before it frees anything, and the keys that it holds in memory. */
     private static final long STEP_BYTES = 64 << 20;
     private static final int STEP_VALUES = 16_384;
@@ -143,7 +143,7 @@ final class BlobCollector implements AutoCloseable {
         long total = property("live-blob-file-size") + property("live-sst-files-size");
         boolean isUrgent = isShort.getAsBoolean();
         boolean isExcessive = garbageBytes > total * TOLERATED_SHARE;
-        if (garbageBytes < LEAST_GARBAGE_BYTES) {
+        if (garbageBytes < MIN_GARBAGE_BYTES) {
             return done(garbageBytes);
         }
         if (snapshots.get() > 0) { // the snapshot would keep both the old and the moved values

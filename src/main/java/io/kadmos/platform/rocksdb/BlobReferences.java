@@ -27,7 +27,7 @@ import org.rocksdb.SstFileReaderIterator;
 final class BlobReferences {
 
     private static final byte TYPE = 1;
-    private static final int LONGEST_REFERENCE_BYTES = 32;
+    private static final int MAX_REFERENCE_BYTES = 32;
     private static final int RECORD_HEADER_BYTES = 32;
     private static final int VARINT_BITS = 7;
 
@@ -74,7 +74,7 @@ final class BlobReferences {
 
     private static Optional<Reference> parse(SstFileReaderIterator entry) {
         ByteBuffer value = ByteBuffer.wrap(entry.value());
-        if (!value.hasRemaining() || value.remaining() > LONGEST_REFERENCE_BYTES || value.get() != TYPE) {
+        if (!value.hasRemaining() || value.remaining() > MAX_REFERENCE_BYTES || value.get() != TYPE) {
             return Optional.empty();
         }
         long file = varint(value);

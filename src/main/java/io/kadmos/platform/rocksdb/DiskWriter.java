@@ -35,7 +35,7 @@ final class DiskWriter {
     private static final int BUSY_JOBS = 3;
     /** A group that keeps growing stays open for this many pauses, each at most twice as long as a commit. */
     private static final int MAX_PAUSES = 3;
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
     /** The volume is measured after this many bytes, so that a burst cannot pass a limit unnoticed. */
     private static final int MEASURED_BYTES = 256 << 10;
     /** RocksDB checks for free space every few seconds. */
@@ -122,7 +122,7 @@ final class DiskWriter {
         int seen = -1;
         for (int pauses = 0; pauses < MAX_PAUSES && queue.size() > seen && queue.size() < MAX_JOBS; pauses++) {
             seen = queue.size();
-            LockSupport.parkNanos(Math.min(2 * lastCommitNanos, LONGEST_PAUSE_NANOS));
+            LockSupport.parkNanos(Math.min(2 * lastCommitNanos, MAX_PAUSE_NANOS));
         }
     }
 

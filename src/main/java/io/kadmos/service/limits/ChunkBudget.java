@@ -33,7 +33,7 @@ public final class ChunkBudget {
      * A chunk write releases its permit after this time, even if it has not finished, so that a slot without a quorum
      * does not block other uploads.
      */
-    private static final long LONGEST_TURN_MILLIS = 250;
+    private static final long MAX_TURN_MILLIS = 250;
     private static final long SLOW_WRITE_NANOS = Duration.ofMillis(10).toNanos();
     private static final long YIELD_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -86,7 +86,7 @@ public final class ChunkBudget {
         int weight = System.nanoTime() - yieldsUntilNanos < 0 ? MAX_WINDOW : 1;
         writes.acquireUninterruptibly(weight);
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        var _ = turn.completeOnTimeout(true, LONGEST_TURN_MILLIS, TimeUnit.MILLISECONDS)
+        var _ = turn.completeOnTimeout(true, MAX_TURN_MILLIS, TimeUnit.MILLISECONDS)
                 .thenRun(() -> writes.release(weight));
         CompletableFuture<T> result = write.get();
         var _ = result.whenComplete((_, _) -> turn.complete(true));

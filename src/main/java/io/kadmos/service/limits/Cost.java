@@ -19,7 +19,7 @@ public record Cost(Kind kind, long bytes, int roundTrips, boolean isSmall) {
     private static final int READ_KEY = 4 << 10;
     private static final int WRITTEN_KEY = 8 << 10;
     /** A transaction locks and unlocks each key, with two phases each, and works on this many keys at a time. */
-    private static final int KEYS_AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_KEYS = 32;
     private static final int ROUNDS_OF_A_KEY = 4;
     private static final int ROUNDS_OF_A_RECORD = 5;
     /** The responses with a page exceed a congestion window. */
@@ -60,7 +60,7 @@ public record Cost(Kind kind, long bytes, int roundTrips, boolean isSmall) {
     public static Cost ofTransaction(int keys, int bytes, boolean mayWrite) {
         return new Cost(mayWrite ? Kind.WRITING_TRANSACTION : Kind.READING_TRANSACTION,
                 2L * keys * (mayWrite ? WRITTEN_KEY : READ_KEY) + 2L * bytes,
-                ROUNDS_OF_A_RECORD + ROUNDS_OF_A_KEY * Math.ceilDiv(keys, KEYS_AT_ONCE),
+                ROUNDS_OF_A_RECORD + ROUNDS_OF_A_KEY * Math.ceilDiv(keys, MAX_CONCURRENT_KEYS),
                 keys <= SMALL_KEYS && bytes <= Admission.SMALL_BYTES);
     }
 }

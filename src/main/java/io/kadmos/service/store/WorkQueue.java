@@ -39,7 +39,7 @@ public final class WorkQueue {
     /** With the default deadline, the response then comes within the 10 s for which the clients allow silence. */
     private static final int WAIT_DEADLINES = 3;
     /** Shorter than the 30 s after which a connection without progress is closed, so that the client gets a 503. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final long POLL_MILLIS = 100;
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger("io.kadmos.http.Requests");
@@ -56,7 +56,7 @@ public final class WorkQueue {
         this.window = window;
         this.listener = listener;
         Duration wait = settings.requestDeadline().multipliedBy(WAIT_DEADLINES);
-        this.maxWait = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
+        this.maxWait = wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
         this.longWait = settings.requestDeadline().dividedBy(2);
     }
 
@@ -98,7 +98,7 @@ public final class WorkQueue {
         }
         waitingWrites.incrementAndGet();
         try {
-            return counted(enter(requester, cost, LONGEST_WAIT), cost);
+            return counted(enter(requester, cost, MAX_WAIT), cost);
         } finally {
             waitingWrites.decrementAndGet();
         }

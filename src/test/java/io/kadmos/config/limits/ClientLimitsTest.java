@@ -14,7 +14,7 @@ final class ClientLimitsTest {
     void fiveGibibytesAreEnoughForTenThousandSubscribers() {
         assertThat(places(10_000, 5_120, MANY_FILES).streams()).isEqualTo(10_000);
         assertThat(HeapShares.of(1_024 * MIB).followers(true)).isBetween(1_200, 1_250);
-        assertThat(HeapShares.of(HeapShares.LEAST_BYTES).followers(false)).isGreaterThan(60);
+        assertThat(HeapShares.of(HeapShares.MIN_BYTES).followers(false)).isGreaterThan(60);
     }
 
     @Test

@@ -29,7 +29,7 @@ final class HeapSharesTest {
 
     @Test
     void aValueOfTheLargestSizeFitsIntoTheSmallestHeap() {
-        HeapShares shares = HeapShares.of(HeapShares.LEAST_BYTES);
+        HeapShares shares = HeapShares.of(HeapShares.MIN_BYTES);
         assertThat(shares.clientBytes() / 8 * 7).isGreaterThan(2 * Body.MAX_VALUE_BYTES);
         assertThat(shares.memoryDiskBytes()).isGreaterThan(4 * Body.MAX_VALUE_BYTES);
         assertThat(shares.connections()).isGreaterThan(100);
@@ -37,6 +37,6 @@ final class HeapSharesTest {
 
     @Test
     void aSmallerHeapGetsTheSmallestShares() {
-        assertThat(HeapShares.of(48 * MIB)).isEqualTo(HeapShares.of(HeapShares.LEAST_BYTES));
+        assertThat(HeapShares.of(48 * MIB)).isEqualTo(HeapShares.of(HeapShares.MIN_BYTES));
     }
 }

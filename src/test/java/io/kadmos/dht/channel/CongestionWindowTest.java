@@ -32,7 +32,7 @@ class CongestionWindowTest {
         for (int loss = 0; loss < 10; loss++) {
             window.reduce();
         }
-        assertThat(window.parts()).isEqualTo(CongestionWindow.LEAST_PARTS);
+        assertThat(window.parts()).isEqualTo(CongestionWindow.MIN_PARTS);
     }
 
     private void roundTrip() {

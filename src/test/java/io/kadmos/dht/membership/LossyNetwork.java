@@ -21,7 +21,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 /** Carries RPCs between the nodes of one test. Requests and responses are delayed, and may be lost. */
 final class LossyNetwork {
 
-    static final int LONGEST_MESSAGE_BYTES = 1_000;
+    static final int MAX_MESSAGE_BYTES = 1_000;
 
     private final FakeLoop loop;
     private final RandomGenerator random;

@@ -155,7 +155,7 @@ public final class MembershipFixture {
                     call.timeout(), done), _ -> new RpcTimeouts(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
             MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                     metadata,
-                    random, LossyNetwork.LONGEST_MESSAGE_BYTES, profile, OptionalInt::empty, _ -> false, () -> false);
+                    random, LossyNetwork.MAX_MESSAGE_BYTES, profile, OptionalInt::empty, _ -> false, () -> false);
             return new Membership(local(), plan, MembershipSettings.DEFAULT, KADEMLIA, context,
                     events::add);
         }

@@ -132,7 +132,7 @@ public final class RandomMessages {
                         1 + random.nextInt(Response.KeysListed.MAX_VALUES), random.nextLong(), reading(),
                         random.nextBoolean()),
                 new Request.WatchKeys(new ChangePoint(random.nextLong(), random.nextLong()),
-                        new KeyPrefixes(list(KeyPrefixes.MOST, () -> bytes(size(9)))), random.nextLong()));
+                        new KeyPrefixes(list(KeyPrefixes.MAX_PREFIXES, () -> bytes(size(9)))), random.nextLong()));
     }
 
     /** Includes adjacent requests with the same members. */

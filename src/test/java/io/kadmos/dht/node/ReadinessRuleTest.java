@@ -18,7 +18,7 @@ class ReadinessRuleTest {
     private static final Skew FINE = new Skew(Duration.ZERO, Level.FINE);
 
     private static final QuorumCoverage ALONE = new QuorumCoverage(2, 4);
-    private static final QuorumCoverage MOST = new QuorumCoverage(3, 4);
+    private static final QuorumCoverage THREE_OF_FOUR = new QuorumCoverage(3, 4);
 
     @Test
     void aNodeOfAClusterWithEnoughOthersIsReady() {
@@ -69,7 +69,7 @@ class ReadinessRuleTest {
 
     @Test
     void aDrainingNodeReportsItsProgress() {
-        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, MOST, Optional.of("1 of 2 slots"), false))
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, THREE_OF_FOUR, Optional.of("1 of 2 slots"), false))
                 .isEqualTo(new Readiness(Reason.DRAINING, "1 of 2 slots"));
     }
 
@@ -77,8 +77,8 @@ class ReadinessRuleTest {
     void anotherSecretIsNamedWhileItKeepsTheNodeAlone() {
         assertThat(ReadinessRule.judge(bootstrapped(FINE), true, ALONE, Optional.empty(), true).reason())
                 .isEqualTo(Reason.AUTH_MISMATCH);
-        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, MOST, Optional.empty(), true).isReady()).isTrue();
-        assertThat(ReadinessRule.judge(blank(List.of("b"), Optional.empty()), true, MOST, Optional.empty(), true)
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, THREE_OF_FOUR, Optional.empty(), true).isReady()).isTrue();
+        assertThat(ReadinessRule.judge(blank(List.of("b"), Optional.empty()), true, THREE_OF_FOUR, Optional.empty(), true)
                 .message())
                 .contains("kadmos.cluster.secret");
     }
@@ -115,7 +115,7 @@ class ReadinessRuleTest {
     }
 
     private static Readiness judge(MembershipStatus status) {
-        return ReadinessRule.judge(status, true, MOST, Optional.empty(), false);
+        return ReadinessRule.judge(status, true, THREE_OF_FOUR, Optional.empty(), false);
     }
 
     private static MembershipStatus bootstrapped(Skew skew) {

@@ -28,7 +28,7 @@ class KeyPrefixesTest {
 
     @Test
     void keepsTheMaximumNumberOfPrefixesUnchanged() {
-        List<String> most = IntStream.range(0, KeyPrefixes.MOST).mapToObj(i -> "locks/%02d".formatted(i)).toList();
+        List<String> most = IntStream.range(0, KeyPrefixes.MAX_PREFIXES).mapToObj(i -> "locks/%02d".formatted(i)).toList();
         assertThat(covering(most.stream()).prefixes()).containsExactlyElementsOf(
                 most.stream().map(KeyPrefixesTest::bytes).toList());
     }
@@ -45,13 +45,13 @@ class KeyPrefixesTest {
     @Test
     void keysWithNothingInCommonAreCoveredByThePrefixOfAll() {
         KeyPrefixes covering = covering(IntStream.range(0, 100).mapToObj(i -> Character.toString(0x4e00 + 64 * i)));
-        assertThat(covering.prefixes()).hasSizeLessThanOrEqualTo(KeyPrefixes.MOST);
+        assertThat(covering.prefixes()).hasSizeLessThanOrEqualTo(KeyPrefixes.MAX_PREFIXES);
         assertThat(covering.cover(Key.of(Character.toString(0x4e00 + 64 * 99)))).isTrue();
     }
 
     @Test
     void aMessageMayNotNameMore() {
-        List<Bytes> many = IntStream.rangeClosed(0, KeyPrefixes.MOST).mapToObj(i -> bytes("k" + i)).toList();
+        List<Bytes> many = IntStream.rangeClosed(0, KeyPrefixes.MAX_PREFIXES).mapToObj(i -> bytes("k" + i)).toList();
         assertThatThrownBy(() -> new KeyPrefixes(many)).isInstanceOf(IllegalArgumentException.class);
     }
 

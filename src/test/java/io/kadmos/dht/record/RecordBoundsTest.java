@@ -66,7 +66,7 @@ class RecordBoundsTest {
                 size("remembered writes of a short chain", 2,
                         n -> new WriteHistory(2, 1, Collections.nCopies(n, WRITE))),
                 size("followed prefix", Key.MAX_BYTES, n -> new KeyPrefixes(List.of(bytes("k".repeat(n))))),
-                size("followed prefixes", KeyPrefixes.MOST, n -> new KeyPrefixes(Collections.nCopies(n, bytes("k")))),
+                size("followed prefixes", KeyPrefixes.MAX_PREFIXES, n -> new KeyPrefixes(Collections.nCopies(n, bytes("k")))),
                 size("prefix of a range", Key.MAX_BYTES, n -> range("k".repeat(n), "", "", 0)),
                 size("begin of a range", Key.MAX_BYTES + 1, n -> range("", "k".repeat(n), "", 0)),
                 size("delimiter", Key.MAX_BYTES, n -> range("", "", "/".repeat(n), 0)),

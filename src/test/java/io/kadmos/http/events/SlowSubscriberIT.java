@@ -31,7 +31,7 @@ final class SlowSubscriberIT {
     /** Allows for a full buffer and as much again in transit, which is far less than the total size of the events. */
     private static final long MAX_GROWTH_BYTES = 64 << 20;
     /** More than the kernel buffers for one connection. */
-    private static final long MAX_UNDER_WAY_BYTES = 32 << 20;
+    private static final long MAX_BYTES_IN_FLIGHT = 32 << 20;
     private static final int SMALL_WINDOW = 4_096;
     /** The node aborts a write that makes no progress for ten seconds. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -58,7 +58,7 @@ final class SlowSubscriberIT {
                     + (happenedBytes(rounds) >> 20) + " MiB of events; the heap grew by at most " + (growth >> 20)
                     + " MiB");
             assertThat(growth).isLessThan(MAX_GROWTH_BYTES);
-            assertThat(bytesUntilTheEnd(slow)).isLessThan(MAX_UNDER_WAY_BYTES);
+            assertThat(bytesUntilTheEnd(slow)).isLessThan(MAX_BYTES_IN_FLIGHT);
             oneRound(gateway, reported, rounds + 1);
             gateway.eventFeed().close();
             quick.join();

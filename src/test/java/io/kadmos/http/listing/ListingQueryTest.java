@@ -17,7 +17,7 @@ import io.kadmos.problem.Problem;
 
 final class ListingQueryTest {
 
-    private static final int MOST = 500;
+    private static final int MAX_LIMIT = 500;
 
     @Test
     void everyParameterMayBeLeftOut() {
@@ -91,6 +91,6 @@ final class ListingQueryTest {
         MockHttpServletRequest request = new MockHttpServletRequest("GET", "/kv/");
         request.setQueryString(query);
         HttpEndpoint.LIST.check(request);
-        return ListingQuery.parse(new Query(query), MOST);
+        return ListingQuery.parse(new Query(query), MAX_LIMIT);
     }
 }

@@ -1,9 +1,9 @@
 package io.kadmos.http.tomcat;
 
-import static io.kadmos.http.tomcat.RequestGate.LONGEST_TURN;
-import static io.kadmos.http.tomcat.RequestGate.LONGEST_WAIT;
+import static io.kadmos.http.tomcat.RequestGate.MAX_TURN;
+import static io.kadmos.http.tomcat.RequestGate.MAX_WAIT;
 import static io.kadmos.http.tomcat.RequestGate.MAX_RUNNING;
-import static io.kadmos.http.tomcat.RequestGate.SHORTEST_TURN;
+import static io.kadmos.http.tomcat.RequestGate.MIN_TURN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -38,7 +38,7 @@ class RequestGateTest {
     @Test
     void stuckRequestsDelayOthersForOneShortTurn() {
         submit(MAX_RUNNING + 1);
-        pass(SHORTEST_TURN.minusNanos(1));
+        pass(MIN_TURN.minusNanos(1));
         assertThat(started).hasSize(MAX_RUNNING);
         pass(Duration.ofNanos(1));
         assertThat(started).hasSize(MAX_RUNNING + 1);
@@ -46,9 +46,9 @@ class RequestGateTest {
 
     @Test
     void admitsNoMoreBecauseAllRequestsAreSlow() {
-        complete(200, LONGEST_TURN.dividedBy(2));
+        complete(200, MAX_TURN.dividedBy(2));
         submit(2 * MAX_RUNNING);
-        pass(LONGEST_TURN.dividedBy(2));
+        pass(MAX_TURN.dividedBy(2));
         assertThat(started).hasSize(MAX_RUNNING);
     }
 
@@ -59,7 +59,7 @@ class RequestGateTest {
             complete(1, Duration.ofMillis(1));
         }
         submit(MAX_RUNNING + 1);
-        pass(SHORTEST_TURN);
+        pass(MIN_TURN);
         assertThat(started).hasSize(MAX_RUNNING + 1);
     }
 
@@ -79,7 +79,7 @@ class RequestGateTest {
     @Test
     void noRequestWaitsLongerThanTheLimit() {
         submit(100 * MAX_RUNNING);
-        pass(LONGEST_WAIT);
+        pass(MAX_WAIT);
         assertThat(started).hasSize(100 * MAX_RUNNING);
     }
 

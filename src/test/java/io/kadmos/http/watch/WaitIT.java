@@ -22,7 +22,7 @@ import io.kadmos.http.RunningGateway;
 @Tag("long")
 final class WaitIT {
 
-    private static final Duration AT_ONCE = Duration.ofSeconds(2);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
     private static RunningGateway gateway;
 
@@ -42,7 +42,7 @@ final class WaitIT {
         Timed reply = after(() -> gateway.put("/kv/color", "two"), "/kv/color?wait=20s", "If-None-Match: " + tag);
         assertThat(reply.response().statusCode()).isEqualTo(200);
         assertThat(reply.response().body()).isEqualTo("two");
-        assertThat(reply.sinceChange()).isLessThan(AT_ONCE);
+        assertThat(reply.sinceChange()).isLessThan(MAX_DELAY);
         assertThat(gateway.get("/kv/color?wait=20s", "If-None-Match: " + tag).body()).isEqualTo("two");
         assertThat(gateway.get("/kv/color?wait=20s").body()).isEqualTo("two");
     }
@@ -61,7 +61,7 @@ final class WaitIT {
     void respondsWhenThereIsAValue() {
         Timed reply = after(() -> gateway.put("/kv/born", "x"), "/kv/born?wait=20s");
         assertThat(reply.response().statusCode()).isEqualTo(200);
-        assertThat(reply.sinceChange()).isLessThan(AT_ONCE);
+        assertThat(reply.sinceChange()).isLessThan(MAX_DELAY);
     }
 
     /** The option --etag-compare of curl sends this tag while its file is empty. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 public final class TestVolume implements AutoCloseable {
 
     private static final int MIB = 1 << 20;
-    private static final int LONGEST_FREEZE_SECONDS = 60;
+    private static final int MAX_FREEZE_SECONDS = 60;
 
     private final Path path;
     private boolean isFailing;
@@ -63,7 +63,7 @@ public final class TestVolume implements AutoCloseable {
      * cannot be killed.
      */
     public void freeze() throws IOException {
-        new ProcessBuilder("sh", "-c", "sleep " + LONGEST_FREEZE_SECONDS + "; fsfreeze --unfreeze '" + path + "'")
+        new ProcessBuilder("sh", "-c", "sleep " + MAX_FREEZE_SECONDS + "; fsfreeze --unfreeze '" + path + "'")
                 .start();
         run("fsfreeze", "--freeze", path.toString());
     }

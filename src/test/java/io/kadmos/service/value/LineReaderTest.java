@@ -20,14 +20,14 @@ import io.kadmos.service.limits.Admission;
 
 final class LineReaderTest {
 
-    private static final int LONGEST = 20_000;
+    private static final int MAX_LINE_BYTES = 20_000;
 
-    private final Admission admission = new Admission(1, 4 * LONGEST);
+    private final Admission admission = new Admission(1, 4 * MAX_LINE_BYTES);
 
     @Test
     void reservesMemoryOnlyWhileALineIsParsed() {
-        LineReader lines = reader(stream("one\r\n\n \nlonger\n" + "x".repeat(LONGEST) + "\nlast"));
-        for (int length : new int[]{"one\r".length(), "longer".length(), LONGEST, "last".length()}) {
+        LineReader lines = reader(stream("one\r\n\n \nlonger\n" + "x".repeat(MAX_LINE_BYTES) + "\nlast"));
+        for (int length : new int[]{"one\r".length(), "longer".length(), MAX_LINE_BYTES, "last".length()}) {
             assertThat(Objects.requireNonNull(next(lines))).hasSize(length);
             assertThat(admission.bytes()).isZero();
         }
@@ -38,7 +38,7 @@ final class LineReaderTest {
 
     @Test
     void continuesAfterALineThatIsTooLong() {
-        LineReader lines = reader(stream("x".repeat(3 * LONGEST) + "\nnext"));
+        LineReader lines = reader(stream("x".repeat(3 * MAX_LINE_BYTES) + "\nnext"));
         assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("a line must not be longer than"
                 + " 20000 bytes");
         assertThat(admission.bytes()).isZero();
@@ -48,10 +48,10 @@ final class LineReaderTest {
 
     @Test
     void continuesAfterALineForWhichThereIsNoSpace() {
-        LineReader lines = reader(stream("x".repeat(LONGEST) + "\nnext"));
-        admission.reserve(3 * LONGEST);
+        LineReader lines = reader(stream("x".repeat(MAX_LINE_BYTES) + "\nnext"));
+        admission.reserve(3 * MAX_LINE_BYTES);
         assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessageContaining("memory");
-        assertThat(admission.bytes()).isEqualTo(3 * LONGEST);
+        assertThat(admission.bytes()).isEqualTo(3 * MAX_LINE_BYTES);
         assertThat(next(lines)).isEqualTo("next");
     }
 
@@ -68,7 +68,7 @@ final class LineReaderTest {
 
     @Test
     void countsAnEscapeSequenceAsOneByte() {
-        String longest = "\\u044f\\\\u\\/".repeat(LONGEST / 4);
+        String longest = "\\u044f\\\\u\\/".repeat(MAX_LINE_BYTES / 4);
         LineReader lines = reader(stream(longest + "\n" + longest + "x"));
         assertThat(next(lines)).isEqualTo(longest);
         assertThatThrownBy(() -> next(lines)).hasMessage("a line must not be longer than 20000 bytes");
@@ -82,7 +82,7 @@ final class LineReaderTest {
 
     @Test
     void limitsWhiteSpaceBetweenLines() {
-        assertThatThrownBy(() -> next(reader(stream(" ".repeat(2 * LONGEST))))).hasMessageContaining("white space");
+        assertThatThrownBy(() -> next(reader(stream(" ".repeat(2 * MAX_LINE_BYTES))))).hasMessageContaining("white space");
     }
 
     private @Nullable String next(LineReader lines) {
@@ -98,7 +98,7 @@ final class LineReaderTest {
     }
 
     private LineReader reader(InputStream in) {
-        return new LineReader(in, LONGEST, admission, () -> 0);
+        return new LineReader(in, MAX_LINE_BYTES, admission, () -> 0);
     }
 
     private static InputStream stream(String text) {

@@ -16,7 +16,7 @@ import io.kadmos.simulation.runtime.World;
 /** In a third of the runs, administrators change the access document while requests arrive at every node. */
 public final class AccessClients {
 
-    private static final long LONGEST_THOUGHT_NANOS = 3_000_000_000L;
+    private static final long MAX_THOUGHT_NANOS = 3_000_000_000L;
     private static final long BETWEEN_REQUESTS_NANOS = 400_000_000L;
     /** The 17 copies of the document on one disk must fit into the small reserve of a simulated volume. */
     private static final int MAX_CHANGES = 10;
@@ -84,7 +84,7 @@ public final class AccessClients {
                     ? checker.revoke(through, random.nextInt(changes))
                     : checker.edit(through, changes + " ".repeat(changes <= 3 ? BodyInclusion.SMALL_BYTES / 2 : 0)));
         }
-        world.scheduler().after(random.nextLong(LONGEST_THOUGHT_NANOS), this::change);
+        world.scheduler().after(random.nextLong(MAX_THOUGHT_NANOS), this::change);
     }
 
     private void request() {

@@ -28,7 +28,7 @@ import io.kadmos.simulation.runtime.World;
 public final class BackupClients {
 
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
-    private static final long LONGEST_DELAY_NANOS = 8_000_000_000L;
+    private static final long MAX_DELAY_NANOS = 8_000_000_000L;
 
     private final World world;
     private final Cluster cluster;
@@ -83,7 +83,7 @@ public final class BackupClients {
             workload.history().count(taken.isPresent() ? "Snapshots" : "Snapshots refused");
             long takenAt = world.scheduler().nowNanos();
             if (taken.isPresent() && random.nextInt(200) > 0) {
-                world.scheduler().after(random.nextInt(16) == 0 ? random.nextLong(LONGEST_DELAY_NANOS) : 0,
+                world.scheduler().after(random.nextInt(16) == 0 ? random.nextLong(MAX_DELAY_NANOS) : 0,
                         () -> read(taken.get(), new BackupChecker.Backup(beganAt, takenAt, new TreeMap<>())));
             }
         }).exceptionally(this::bug);

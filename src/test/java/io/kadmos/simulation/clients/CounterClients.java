@@ -42,11 +42,11 @@ import io.kadmos.simulation.runtime.World;
 public final class CounterClients {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final long LONGEST_THOUGHT_NANOS = 400_000_000L;
+    private static final long MAX_THOUGHT_NANOS = 400_000_000L;
     private static final int CLIENTS = 3;
-    private static final int MOST_AT_ONCE = 4;
+    private static final int MAX_CONCURRENT_UPDATES = 4;
     /** More than one round can apply. */
-    private static final int MOST_KEYED_AT_ONCE = 12;
+    private static final int MAX_CONCURRENT_KEYED_UPDATES = 12;
     private static final long SOON_NANOS = 10_000_000L;
     private static final long LATE_NANOS = 2_000_000_000L;
 
@@ -74,8 +74,8 @@ public final class CounterClients {
         this.random = new SplittableRandom(options.seed() ^ 0x636f756e74L);
         this.isActive = random.nextInt(4) == 0;
         this.isKeyed = random.nextBoolean();
-        int keyedAtOnce = random.nextBoolean() ? 1 : MOST_KEYED_AT_ONCE;
-        this.mostAtOnce = isKeyed ? keyedAtOnce : MOST_AT_ONCE;
+        int keyedAtOnce = random.nextBoolean() ? 1 : MAX_CONCURRENT_KEYED_UPDATES;
+        this.mostAtOnce = isKeyed ? keyedAtOnce : MAX_CONCURRENT_UPDATES;
     }
 
     public void start() {
@@ -105,7 +105,7 @@ public final class CounterClients {
     }
 
     private void think() {
-        world.scheduler().after(random.nextLong(LONGEST_THOUGHT_NANOS), () -> {
+        world.scheduler().after(random.nextLong(MAX_THOUGHT_NANOS), () -> {
             if (!stopped) {
                 add();
             }

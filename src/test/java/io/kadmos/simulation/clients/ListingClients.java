@@ -41,9 +41,9 @@ import io.kadmos.simulation.runtime.World;
 public final class ListingClients {
 
     /** The limit per key; with its other attempts, a key stays below {@code LinearizabilityChecker.MAX_ATTEMPTS}. */
-    private static final int MOST_REPORTED = 20;
+    private static final int MAX_REPORTED = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final long LONGEST_THOUGHT_NANOS = 500_000_000L;
+    private static final long MAX_THOUGHT_NANOS = 500_000_000L;
     private static final int MAX_LIMIT = 20;
 
     private final World world;
@@ -77,7 +77,7 @@ public final class ListingClients {
     }
 
     private void think() {
-        world.scheduler().after(random.nextLong(LONGEST_THOUGHT_NANOS), () -> {
+        world.scheduler().after(random.nextLong(MAX_THOUGHT_NANOS), () -> {
             if (!stopped) {
                 list();
                 think();
@@ -87,7 +87,7 @@ public final class ListingClients {
 
     private void list() {
         List<Machine> serving = cluster.machines().stream().filter(Machine::isServing).toList();
-        List<Key> open = keys.stream().filter(key -> reported.getOrDefault(key, 0) < MOST_REPORTED).toList();
+        List<Key> open = keys.stream().filter(key -> reported.getOrDefault(key, 0) < MAX_REPORTED).toList();
         if (serving.isEmpty() || open.isEmpty()) {
             return;
         }

@@ -32,7 +32,7 @@ import io.kadmos.simulation.runtime.World;
 public final class LockClients {
 
     private static final Duration TTL = Duration.ofSeconds(3);
-    private static final long LONGEST_PAUSE_NANOS = 800_000_000L;
+    private static final long MAX_PAUSE_NANOS = 800_000_000L;
     private static final int RENEWALS = 6;
     /** Expiries are rounded to milliseconds. */
     private static final long ROUNDING_NANOS = 2_000_000L;
@@ -78,7 +78,7 @@ public final class LockClients {
 
     private void afterAPause(Runnable step) {
         if (isActive) {
-            world.scheduler().after(random.nextLong(LONGEST_PAUSE_NANOS), step);
+            world.scheduler().after(random.nextLong(MAX_PAUSE_NANOS), step);
         }
     }
 

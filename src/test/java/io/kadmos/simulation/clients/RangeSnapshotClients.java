@@ -57,7 +57,7 @@ public final class RangeSnapshotClients {
 
     private static final int READERS = 4;
     private static final int LAST_STATE = 60;
-    private static final long LONGEST_THOUGHT_NANOS = 100_000_000L;
+    private static final long MAX_THOUGHT_NANOS = 100_000_000L;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final World world;
@@ -210,7 +210,7 @@ public final class RangeSnapshotClients {
     }
 
     private void think(Runnable then) {
-        world.scheduler().after(random.nextLong(LONGEST_THOUGHT_NANOS), () -> {
+        world.scheduler().after(random.nextLong(MAX_THOUGHT_NANOS), () -> {
             if (isActive) {
                 then.run();
             }

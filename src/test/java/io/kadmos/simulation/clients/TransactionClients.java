@@ -55,9 +55,9 @@ public final class TransactionClients {
     /** With its other attempts, a key of the workload stays below the limit of the linearizability checker. */
     private static final int MAX_USES_PER_SHARED_KEY = 20;
     private static final int MAX_RETRIES = 2;
-    private static final long LONGEST_THOUGHT_NANOS = 300_000_000L;
-    private static final long LONGEST_REVIEW_NANOS = 200_000_000L;
-    private static final long LONGEST_PAUSE_OF_A_CROWD_NANOS = 5_000_000L;
+    private static final long MAX_THOUGHT_NANOS = 300_000_000L;
+    private static final long MAX_REVIEW_NANOS = 200_000_000L;
+    private static final long MAX_PAUSE_OF_A_CROWD_NANOS = 5_000_000L;
 
     private final World world;
     private final Cluster cluster;
@@ -113,7 +113,7 @@ public final class TransactionClients {
     }
 
     private void think(Runnable then) {
-        world.scheduler().after(random.nextLong(isCrowded ? LONGEST_PAUSE_OF_A_CROWD_NANOS : LONGEST_THOUGHT_NANOS),
+        world.scheduler().after(random.nextLong(isCrowded ? MAX_PAUSE_OF_A_CROWD_NANOS : MAX_THOUGHT_NANOS),
                 then);
     }
 
@@ -206,7 +206,7 @@ public final class TransactionClients {
 
     /** A slow review widens the gap between the read of a guard and the commit. */
     private Review drawReview() {
-        long delay = random.nextLong(LONGEST_REVIEW_NANOS);
+        long delay = random.nextLong(MAX_REVIEW_NANOS);
         return isCrowded || random.nextInt(4) > 0
                 ? Review.NONE
                 : (draft, done) -> world.scheduler().after(delay, () -> Review.NONE.check(draft, done));

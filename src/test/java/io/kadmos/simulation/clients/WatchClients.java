@@ -51,7 +51,7 @@ public final class WatchClients {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final long HEARTBEAT_NANOS = 1_000_000_000L;
-    private static final int MOST = 3;
+    private static final int MAX_CLIENTS = 3;
     private static final int LIMIT = 1_000;
     private static final KeyRange ALL = KeyRange.of("key-", "");
     private static final KeyRanges RANGES = new KeyRanges(List.of(ALL));
@@ -69,8 +69,8 @@ public final class WatchClients {
         this.workload = workload;
         this.random = new SplittableRandom(options.seed() ^ 0x666f6c6c6f77L);
         int count = Boolean.getBoolean("simulation.followed")
-                ? 1 + random.nextInt(MOST)
-                : Math.max(0, random.nextInt(4 * MOST) - 3 * MOST + 1);
+                ? 1 + random.nextInt(MAX_CLIENTS)
+                : Math.max(0, random.nextInt(4 * MAX_CLIENTS) - 3 * MAX_CLIENTS + 1);
         for (int i = 0; i < count; i++) {
             clients.add(new Client(i));
         }

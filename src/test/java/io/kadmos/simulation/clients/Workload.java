@@ -44,7 +44,7 @@ public final class Workload {
     private static final int COLD_KEYS = 12;
     /** Reserves attempts for the final reads. */
     private static final int MAX_ATTEMPTS_PER_KEY = LinearizabilityChecker.MAX_ATTEMPTS - 60;
-    private static final long LONGEST_THOUGHT_NANOS = 150_000_000L;
+    private static final long MAX_THOUGHT_NANOS = 150_000_000L;
     private static final int MAX_RETRIES = 3;
     /** This window plus the longest pause and the longest timeout is shorter than the time tombstones are kept. */
     private static final long RETRY_WINDOW_NANOS = 9_000_000_000L;
@@ -131,7 +131,7 @@ public final class Workload {
     }
 
     private void think(Runnable then) {
-        world.scheduler().after(random.nextLong(LONGEST_THOUGHT_NANOS), then);
+        world.scheduler().after(random.nextLong(MAX_THOUGHT_NANOS), then);
     }
 
     private void next() {

@@ -36,7 +36,7 @@ public final class Machine {
     private static final long MAX_OFFSET_MILLIS = 2_000;
     private static final long DRAIN_CHECK_NANOS = 200_000_000L;
     private static final long ROLLBACK_CHECK_NANOS = 200_000_000L;
-    private static final long LONGEST_CLOSE_NANOS = 15_000_000_000L;
+    private static final long MAX_CLOSE_NANOS = 15_000_000_000L;
 
     private final World world;
     private final Identity identity;
@@ -282,7 +282,7 @@ public final class Machine {
     /** Checks that a process exits within a time limit after a shutdown request, excluding time spent paused. */
     private void expectEnd(RunningProcess ending) {
         long awakeSince = Math.max(awakeSinceNanos, world.scheduler().nowNanos());
-        world.scheduler().after(awakeSince + LONGEST_CLOSE_NANOS - world.scheduler().nowNanos(), () -> {
+        world.scheduler().after(awakeSince + MAX_CLOSE_NANOS - world.scheduler().nowNanos(), () -> {
             if (process == ending && awakeSinceNanos > awakeSince) {
                 expectEnd(ending);
             } else if (process == ending) {

@@ -14,7 +14,7 @@ import io.kadmos.simulation.runtime.World;
 final class DiskCopies {
 
     private static final long NOTICE_CHECK_NANOS = 200_000_000L;
-    private static final long LONGEST_UNNOTICED_NANOS = 15_000_000_000L;
+    private static final long MAX_UNNOTICED_NANOS = 15_000_000_000L;
 
     private final World world;
     private final Cluster cluster;
@@ -77,7 +77,7 @@ final class DiskCopies {
         Machine started = cluster.copy(victim, victim.index());
         copy = started;
         started.boot(started.endpoint());
-        expectNotice(started, world.scheduler().nowNanos() + LONGEST_UNNOTICED_NANOS);
+        expectNotice(started, world.scheduler().nowNanos() + MAX_UNNOTICED_NANOS);
     }
 
     private void expectNotice(Machine started, long deadlineNanos) {

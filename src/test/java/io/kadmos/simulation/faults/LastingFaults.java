@@ -24,7 +24,7 @@ public record LastingFaults(Cluster cluster, RandomGenerator random) {
 
     /** Another program leaves three quarters of the reserve, and rewrites must leave half of it. */
     private static final long TAKEN_BYTES = SimulatedVolume.MARGIN_BYTES + SimulatedVolume.RESERVE_BYTES / 4;
-    private static final long LARGEST_REWRITE_BYTES = SimulatedVolume.RESERVE_BYTES / 8;
+    private static final long MAX_REWRITE_BYTES = SimulatedVolume.RESERVE_BYTES / 8;
 
     public void fillVolumes() {
         cluster.present().stream().filter(_ -> random.nextInt(3) > 0)
@@ -48,7 +48,7 @@ public record LastingFaults(Cluster cluster, RandomGenerator random) {
         Optional<StoredRecord> newest = cluster.members(key).stream()
                 .flatMap(member -> cluster.durable(member, key).stream())
                 .max(Comparator.comparing(StoredRecord::accepted));
-        return newest.filter(record -> record.body().value().length() <= LARGEST_REWRITE_BYTES)
+        return newest.filter(record -> record.body().value().length() <= MAX_REWRITE_BYTES)
                 .filter(record -> holders(key, record.header().version()) >= current.quorum()).isPresent();
     }
 

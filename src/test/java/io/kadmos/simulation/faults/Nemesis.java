@@ -36,19 +36,19 @@ public final class Nemesis {
     private static final Set<Fault> REMOVING_A_DISK = Set.of(Fault.DRAINS, Fault.DISK_LOSSES, Fault.ROLLBACKS,
             Fault.FORCE_REMOVALS, Fault.CORRUPTED_STARTS);
     /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
-    private static final long SHORTEST_ABSENCE_NANOS = 4_000_000L;
+    private static final long MIN_ABSENCE_NANOS = 4_000_000L;
     /** About ten years. */
-    private static final double MOST_HOURS = 100_000;
+    private static final double MAX_HOURS = 100_000;
 
     /** Long enough for the node to notice. */
-    private static final long LONGEST_HANG_NANOS = 15_000_000_000L;
+    private static final long MAX_HANG_NANOS = 15_000_000_000L;
 
     /** On the slowest link, 1 MiB takes about as long as a client's timeout. */
-    private static final double LEAST_MEGABITS = 5;
-    private static final double MOST_MEGABITS = 200;
+    private static final double MIN_MEGABITS = 5;
+    private static final double MAX_MEGABITS = 200;
 
-    private static final int MOST_CRASHES_OF_A_LOOP = 12;
-    private static final long LONGEST_LIFE_NANOS = 3_000_000_000L;
+    private static final int MAX_CRASHES_OF_A_LOOP = 12;
+    private static final long MAX_LIFE_NANOS = 3_000_000_000L;
     /** Long enough for the other nodes to notice the loss. */
     private static final long UNTIL_FORCE_REMOVED_NANOS = 8_000_000_000L;
 
@@ -159,7 +159,7 @@ public final class Nemesis {
             case HUNG_DISKS -> hang(victim);
             case CLOCK_JUMPS -> jump(victim);
             case DISK_COPIES -> copies.start(victim);
-            case CRASH_LOOPS -> crashAgain(victim, random.nextInt(3, MOST_CRASHES_OF_A_LOOP));
+            case CRASH_LOOPS -> crashAgain(victim, random.nextInt(3, MAX_CRASHES_OF_A_LOOP));
             case FORCE_REMOVALS -> forceRemove(victim);
             case PERSISTENT_READ_ERRORS -> wear(victim);
             case CORRUPTED_STARTS -> spoil(victim);
@@ -194,7 +194,7 @@ public final class Nemesis {
     }
 
     private void narrowLinks() {
-        int megabitsPerSecond = (int) (LEAST_MEGABITS * Math.pow(MOST_MEGABITS / LEAST_MEGABITS, random.nextDouble()));
+        int megabitsPerSecond = (int) (MIN_MEGABITS * Math.pow(MAX_MEGABITS / MIN_MEGABITS, random.nextDouble()));
         int queueBytes = random.nextInt(16, 257) << 10;
         inject(Fault.NARROW_LINKS, "links carry " + megabitsPerSecond + " Mbit/s and queue " + queueBytes + " bytes");
         world.network().links(() -> new Link(megabitsPerSecond, queueBytes));
@@ -255,7 +255,7 @@ public final class Nemesis {
     }
 
     private void bootLater(Machine machine) {
-        world.scheduler().after((long) (SHORTEST_ABSENCE_NANOS * Math.pow(1_000, random.nextDouble())), () -> {
+        world.scheduler().after((long) (MIN_ABSENCE_NANOS * Math.pow(1_000, random.nextDouble())), () -> {
             if (!machine.isUp() && !machine.hasDeparted()) {
                 cluster.boot(machine);
                 world.timeline().add("node-" + machine.index() + " starts at " + machine.endpoint());
@@ -319,7 +319,7 @@ public final class Nemesis {
             victim.crash();
             bootLater(victim);
         }
-        world.scheduler().after(random.nextLong(LONGEST_LIFE_NANOS), () -> crashAgain(victim, times - 1));
+        world.scheduler().after(random.nextLong(MAX_LIFE_NANOS), () -> crashAgain(victim, times - 1));
     }
 
     /**
@@ -384,7 +384,7 @@ public final class Nemesis {
 
     /** Makes all clocks jump together, or the clock of one machine, whose process may have to start with that time. */
     private void jump(Machine victim) {
-        long hours = (long) Math.pow(MOST_HOURS, random.nextDouble());
+        long hours = (long) Math.pow(MAX_HOURS, random.nextDouble());
         Duration by = Duration.ofHours(random.nextBoolean() ? hours : -hours).plusMillis(random.nextLong(3_600_000));
         boolean isOfAll = random.nextInt(3) == 0;
         (isOfAll ? cluster.machines() : List.of(victim)).forEach(machine -> step(Fault.CLOCK_JUMPS, machine, by));
@@ -402,7 +402,7 @@ public final class Nemesis {
     private void hang(Machine victim) {
         inject(Fault.HUNG_DISKS, "node-" + victim.index() + "'s disk hangs");
         victim.disk().hang(true);
-        world.scheduler().after(random.nextLong(LONGEST_HANG_NANOS), () -> victim.disk().hang(false));
+        world.scheduler().after(random.nextLong(MAX_HANG_NANOS), () -> victim.disk().hang(false));
     }
 
     /** Affects one disk at a time: a third member cannot transfer the state from two members that cannot be listed. */

@@ -20,8 +20,8 @@ import io.kadmos.simulation.runtime.World;
  */
 public final class SecondCluster {
 
-    private static final int MOST_MACHINES = 3;
-    private static final long LONGEST_STAY_NANOS = 10_000_000_000L;
+    private static final int MAX_MACHINES = 3;
+    private static final long MAX_STAY_NANOS = 10_000_000_000L;
 
     private final World world;
     private final Cluster first;
@@ -34,7 +34,7 @@ public final class SecondCluster {
         this.world = world;
         this.first = first;
         this.random = world.fork();
-        int machines = random.nextInt(1, Math.min(MOST_MACHINES, ofFirst.machines()) + 1);
+        int machines = random.nextInt(1, Math.min(MAX_MACHINES, ofFirst.machines()) + 1);
         int spares = machines < first.machines().size() && random.nextBoolean() ? 1 : 0;
         SimulationOptions options = new SimulationOptions(ofFirst.seed(), machines, spares, machines, ofFirst.slots(),
                 Set.of(Fault.SECOND_CLUSTER, Fault.NEW_ADDRESSES), true, 2, ofFirst.attempts(), false,
@@ -71,7 +71,7 @@ public final class SecondCluster {
         victim.crash();
         stranger.crash();
         stranger.boot(victim.endpoint());
-        long stayNanos = random.nextLong(1, LONGEST_STAY_NANOS);
+        long stayNanos = random.nextLong(1, MAX_STAY_NANOS);
         world.scheduler().after(random.nextLong(stayNanos), () -> bootLater.accept(victim));
         world.scheduler().after(stayNanos, () -> {
             if (stranger.isUp()) {

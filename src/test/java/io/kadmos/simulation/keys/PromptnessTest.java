@@ -41,7 +41,7 @@ class PromptnessTest {
 
     private static final Duration MOMENTS = Duration.ofMillis(400);
     private static final Duration SOON = Duration.ofMillis(40);
-    private static final Duration SHORTEST_HEDGE = Duration.ofMillis(10);
+    private static final Duration MIN_HEDGE = Duration.ofMillis(10);
     private static final int KEYS = 20;
     private static final int ROUNDS = 200;
 
@@ -136,8 +136,8 @@ class PromptnessTest {
         scenario.put(1, "greeting", "hello");
         scenario.pass(SOON);
         for (int round = 0; round < KEYS; round++) {
-            assertThat(timeOfPut(scenario, 1)).isLessThan(SHORTEST_HEDGE);
-            assertThat(timeOfGet(scenario, 1)).isLessThan(SHORTEST_HEDGE);
+            assertThat(timeOfPut(scenario, 1)).isLessThan(MIN_HEDGE);
+            assertThat(timeOfGet(scenario, 1)).isLessThan(MIN_HEDGE);
         }
     }
 

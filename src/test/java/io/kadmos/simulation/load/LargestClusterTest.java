@@ -29,7 +29,7 @@ class LargestClusterTest {
     private static final int SLOT_BITS = 9;
     private static final int REQUESTS_PER_SECOND = 200;
     /** A rolling restart takes this many nodes of one zone at a time, so that it lasts minutes instead of an hour. */
-    private static final int RESTARTED_AT_ONCE = 42;
+    private static final int MAX_CONCURRENT_RESTARTS = 42;
 
     private final LoadedCluster nodes = new LoadedCluster(1, NODES - 1, SLOT_BITS);
 
@@ -59,7 +59,7 @@ class LargestClusterTest {
 
     private void restartInTurns() {
         for (int zone = 0; zone < LoadedCluster.ZONES; zone++) {
-            nodes.zone(zone).stream().gather(Gatherers.windowFixed(RESTARTED_AT_ONCE)).forEach(machines -> {
+            nodes.zone(zone).stream().gather(Gatherers.windowFixed(MAX_CONCURRENT_RESTARTS)).forEach(machines -> {
                 machines.forEach(machine -> machine.terminate(() -> nodes.cluster().boot(machine)));
                 nodes.pass(1);
                 nodes.untilReady();

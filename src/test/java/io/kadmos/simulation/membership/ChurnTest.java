@@ -46,7 +46,7 @@ class ChurnTest {
     private static final int INITIAL_MEMBERS = 3;
     private static final int JOINERS = 4;
     private static final int KEYS = 50;
-    private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
+    private static final Duration MAX_MOVE = Duration.ofMinutes(5);
     private static final Duration THOUGHT = Duration.ofMillis(20);
 
     private final Scenario scenario = new Scenario(
@@ -309,7 +309,7 @@ class ChurnTest {
 
     /** Writes one key after another, through any serving machine, until the condition holds. */
     private void writeUntil(BooleanSupplier holds) {
-        long end = scenario.world().scheduler().nowNanos() + LONGEST_MOVE.toNanos();
+        long end = scenario.world().scheduler().nowNanos() + MAX_MOVE.toNanos();
         while (!holds.getAsBoolean()) {
             assertThat(scenario.world().scheduler().nowNanos()).as("waited in vain: %s",
                     scenario.cluster().unsettled()).isLessThan(end);

@@ -15,12 +15,12 @@ public record DiskHealth(Duration sync, double slowSyncRate, double readErrorRat
     /** A healthy SSD. */
     public static final DiskHealth GOOD = new DiskHealth(Duration.ofNanos(300_000), 0, 0);
 
-    private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
+    private static final long MAX_SYNC_NANOS = 5_000_000_000L;
 
     /** Draws the duration of one sync. */
     long syncNanos(RandomGenerator random) {
         if (slowSyncRate > 0 && random.nextDouble() < slowSyncRate) {
-            return random.nextLong(LONGEST_SYNC_NANOS);
+            return random.nextLong(MAX_SYNC_NANOS);
         }
         return (long) (sync.toNanos() * (0.25 - Math.log(1 - random.nextDouble())));
     }

@@ -16,13 +16,13 @@ public record NetworkConditions(Duration latency, double slowRate, double lossRa
     /** A quiet local network. */
     public static final NetworkConditions CALM = new NetworkConditions(Duration.ofNanos(300_000), 0, 0, 0, 0);
 
-    private static final long LONGEST_DELAY_NANOS = 1_000_000_000L;
+    private static final long MAX_DELAY_NANOS = 1_000_000_000L;
 
     /** The delay of one datagram: exponentially distributed, with a minimum and a long tail. */
     public long delayNanos(RandomGenerator random) {
         long mean = latency.toNanos();
         long nanos = mean / 4 + (long) (-Math.log(1 - random.nextDouble()) * mean);
         boolean isSlow = slowRate > 0 && random.nextDouble() < slowRate;
-        return isSlow ? nanos + random.nextLong(LONGEST_DELAY_NANOS) : nanos;
+        return isSlow ? nanos + random.nextLong(MAX_DELAY_NANOS) : nanos;
     }
 }

@@ -27,7 +27,7 @@ import io.kadmos.simulation.faults.CorruptionLedger;
  */
 public final class SimulatedDisk {
 
-    private static final long LONGEST_READ_NANOS = 300_000;
+    private static final long MAX_READ_NANOS = 300_000;
     private static final long RETRY_NANOS = 500_000_000;
     /** A slow sync or a state transfer queues more batches than this. */
     private static final int QUEUED_BATCHES = 32;
@@ -405,7 +405,7 @@ public final class SimulatedDisk {
             if (random.nextBoolean()) {
                 reply.accept(found);
             } else {
-                after(random.nextLong(LONGEST_READ_NANOS), () -> loop.execute(() -> reply.accept(found)));
+                after(random.nextLong(MAX_READ_NANOS), () -> loop.execute(() -> reply.accept(found)));
             }
         }
 

@@ -23,7 +23,7 @@ import io.kadmos.simulation.script.ScriptedScenario;
 public final class DiskScenarios {
 
     private static final int MACHINES = 3;
-    private static final Duration LONGEST_MOVE = Duration.ofSeconds(60);
+    private static final Duration MAX_MOVE = Duration.ofSeconds(60);
 
     private DiskScenarios() {}
 
@@ -138,12 +138,12 @@ public final class DiskScenarios {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
             script.put(0, "old");
             script.drain(1);
-            script.within(LONGEST_MOVE, hasLeft(1));
+            script.within(MAX_MOVE, hasLeft(1));
             script.drain(2);
-            script.within(LONGEST_MOVE, hasLeft(2));
+            script.within(MAX_MOVE, hasLeft(2));
             script.takeSnapshot(0);
             script.boot(1, 2);
-            script.within(LONGEST_MOVE, isSettled());
+            script.within(MAX_MOVE, isSettled());
             script.put(1, "new");
             script.rollBack(0);
             Partition alone = script.isolate(0);

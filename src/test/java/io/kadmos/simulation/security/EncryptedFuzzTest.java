@@ -53,7 +53,7 @@ class EncryptedFuzzTest {
     private static final byte WHOLE_MESSAGE = 1;
     private static final int TYPE_OFFSET = 3;
     /** The rest of a longer message repeats the same fields, or is a value. */
-    private static final int MOST_FIELDS_BYTES = 160;
+    private static final int MAX_FIELDS_BYTES = 160;
     /** One, two, four and eight bytes. */
     private static final int WIDTHS = 4;
     private static final long[] NUMBERS = {0, 1, 1L << 31, 1L << 32, 1L << 63, -1, Long.MAX_VALUE, Integer.MAX_VALUE};
@@ -153,7 +153,7 @@ class EncryptedFuzzTest {
             }
             int count = places.merge(frames.get(TYPE_OFFSET), 1, Integer::sum);
             int width = 1 << (count / NUMBERS.length % WIDTHS);
-            int offset = TYPE_OFFSET + 1 + count / NUMBERS.length / WIDTHS % MOST_FIELDS_BYTES;
+            int offset = TYPE_OFFSET + 1 + count / NUMBERS.length / WIDTHS % MAX_FIELDS_BYTES;
             put(frames, offset % Math.max(1, frames.remaining() - width + 1), width, NUMBERS[count % NUMBERS.length]);
         }
 

@@ -50,7 +50,7 @@ record StrangeRequest(String text) {
     private static final List<String> BODIES = List.of("", "x", "hello", "{}", "[]", "null", "{\"kadmos\":1}\n",
             "{\"key\":\"a\",\"contentType\":\"a/b\",\"value\":\"!\"}\n", "{\"nodes\":[{\"id\":1}]}", "a=b&c=%zz",
             "\u001f\u008b\b\u0000", "{".repeat(3000), "5\r\nhello\r\n0\r\n\r\n", "zz\r\n");
-    private static final int MOST = 4;
+    private static final int MAX_ITEMS = 4;
     private static final int SELDOM = 8;
 
     static StrangeRequest draw(RandomGenerator random) {
@@ -62,7 +62,7 @@ record StrangeRequest(String text) {
         if (right || random.nextInt(SELDOM) > 0) {
             text.append("Host: localhost\r\n");
         }
-        for (int i = random.nextInt(MOST); i > 0; i--) {
+        for (int i = random.nextInt(MAX_ITEMS); i > 0; i--) {
             text.append(one(NAMES, random)).append(": ").append(one(VALUES, random)).append("\r\n");
         }
         String body = one(BODIES, random);
@@ -91,7 +91,7 @@ record StrangeRequest(String text) {
 
     private static String several(List<String> choices, RandomGenerator random) {
         StringBuilder text = new StringBuilder();
-        for (int i = random.nextInt(MOST); i > 0; i--) {
+        for (int i = random.nextInt(MAX_ITEMS); i > 0; i--) {
             text.append(one(choices, random));
         }
         return text.toString();

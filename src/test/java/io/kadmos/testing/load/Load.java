@@ -34,10 +34,10 @@ import io.kadmos.testing.load.KeyValueClient.Gateway;
 public final class Load implements AutoCloseable {
 
     private static final int CLIENTS = 4;
-    private static final int LONGEST_THOUGHT_MILLIS = 40;
+    private static final int MAX_THOUGHT_MILLIS = 40;
     /** The full load would take most of the CPU from a JVM that starts. */
-    private static final int LONGEST_THOUGHT_DURING_START_MILLIS = 400;
-    private static final int LONGEST_BACKOFF_MILLIS = 200;
+    private static final int MAX_THOUGHT_DURING_START_MILLIS = 400;
+    private static final int MAX_BACKOFF_MILLIS = 200;
     private static final int ONCE_PERCENT = 15;
     private static final int REPEATED_ONE_IN = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -83,8 +83,8 @@ public final class Load implements AutoCloseable {
                 while (!isStopping) {
                     next(random);
                     Thread.sleep(random.nextInt(isNodeStarting.getAsBoolean()
-                            ? LONGEST_THOUGHT_DURING_START_MILLIS
-                            : LONGEST_THOUGHT_MILLIS));
+                            ? MAX_THOUGHT_DURING_START_MILLIS
+                            : MAX_THOUGHT_MILLIS));
                 }
                 return null;
             }));
@@ -182,7 +182,7 @@ public final class Load implements AutoCloseable {
             if (System.nanoTime() - calledAt > TIMEOUT.toNanos()) {
                 throw new AssertionError(action + " of " + key + " has no answer after " + TIMEOUT);
             }
-            Thread.sleep(random.nextInt(LONGEST_BACKOFF_MILLIS));
+            Thread.sleep(random.nextInt(MAX_BACKOFF_MILLIS));
             outcome = client.attempt(drawGateway(random), key, action);
         }
         pauses.operationEnded(calledAt, System.nanoTime());

@@ -18,7 +18,7 @@ final class AgreedTime {
     /** A stepped wall clock is trusted again after running steadily this long, which leaves time to correct it. */
     static final Duration EVEN = Duration.ofHours(1);
     /** Maximum number of other nodes counted: in a large cluster, a node may not know half of the others. */
-    private static final int MOST_OTHERS = 15;
+    private static final int MAX_OTHERS = 15;
     /** The other node may read its clock at any point of the round trip. */
     private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(2);
 
@@ -91,7 +91,7 @@ final class AgreedTime {
      *     wall clock agrees with it, which means that this machine was suspended
      */
     void decide(Moment now, int otherNodes) {
-        int nodes = 1 + Math.min(otherNodes, MOST_OTHERS);
+        int nodes = 1 + Math.min(otherNodes, MAX_OTHERS);
         Optional<Instant> agreed = others.majority(own(now), nodes);
         if (agreed.isEmpty() && otherNodes == 1 && !isConfirmed) {
             agreed = others.majority(now, nodes);

@@ -37,7 +37,7 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class UploadRun {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
-    private static final Duration SHORTEST_DIVIDED = Duration.ofSeconds(2);
+    private static final Duration MIN_TIME_TO_DIVIDE = Duration.ofSeconds(2);
 
     private final RegisterClient registers;
     private final UploadRecords records;
@@ -118,7 +118,7 @@ public final class UploadRun {
         Mutation put = records.mutation(Conditions.NONE, new Effect.Put(chunk, null));
         // A request whose datagrams were all lost waits until its timeout, so half of the time is kept for a retry.
         Duration left = deadline.minus(loop.uptime());
-        Duration timeout = left.compareTo(SHORTEST_DIVIDED) < 0 ? left : left.dividedBy(2);
+        Duration timeout = left.compareTo(MIN_TIME_TO_DIVIDE) < 0 ? left : left.dividedBy(2);
         registers.write(chunkKey, put, new Call(timeout, call.trace()), outcome -> {
             if (outcome instanceof Written) {
                 stored++;
@@ -133,7 +133,7 @@ public final class UploadRun {
 
     private boolean isWorthRetrying(NotApplied failure, Duration left) {
         return failure.reason() == Reason.STORAGE_FULL
-                ? left.compareTo(SHORTEST_DIVIDED) > 0 && registers.gateway().members().space().isBeingFreed()
+                ? left.compareTo(MIN_TIME_TO_DIVIDE) > 0 && registers.gateway().members().space().isBeingFreed()
                 : left.compareTo(RETRY_PAUSE) > 0;
     }
 

@@ -23,7 +23,7 @@ final class UploadScan {
     private static final Duration PACE = Duration.ofMillis(2);
     /** The pause after a complete pass grows by this many times the duration of the pass, up to a limit. */
     private static final int REST = 10;
-    private static final int LONGEST_REST_IN_GRACE_PERIODS = 2;
+    private static final int MAX_REST_IN_GRACE_PERIODS = 2;
 
     private final UploadIndex index;
     private final EventLoop loop;
@@ -87,7 +87,7 @@ final class UploadScan {
     private void endPass() {
         hasCompletedAPass |= isComplete;
         long restMillis = Math.min(loop.uptime().minus(began).toMillis() * REST,
-                settings.grace().toMillis() * LONGEST_REST_IN_GRACE_PERIODS);
+                settings.grace().toMillis() * MAX_REST_IN_GRACE_PERIODS);
         loop.schedule(isComplete ? settings.collectionInterval().plusMillis(restMillis) : settings.turn(), this::pass);
     }
 }

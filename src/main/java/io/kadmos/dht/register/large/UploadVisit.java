@@ -48,7 +48,7 @@ import io.kadmos.dht.storage.UploadIndex;
  */
 final class UploadVisit {
 
-    private static final int DELETES_AT_ONCE = 4;
+    private static final int MAX_CONCURRENT_DELETES = 4;
     /** More than the chunks of the largest value. */
     private static final int MAX_CHUNKS = 2048;
 
@@ -225,7 +225,7 @@ final class UploadVisit {
         List<Key> reachable = reachableChunks();
         List<Key> due = reachable.stream().filter(key -> delay(key).compareTo(age) <= 0).toList();
         Set<Key> deleted = new HashSet<>();
-        Parallel.forEach(due, DELETES_AT_ONCE, (key, next) -> records.delete(key, Conditions.NONE, outcome -> {
+        Parallel.forEach(due, MAX_CONCURRENT_DELETES, (key, next) -> records.delete(key, Conditions.NONE, outcome -> {
             if (outcome instanceof Written) {
                 deleted.add(key);
             }

@@ -31,7 +31,7 @@ import io.kadmos.dht.rpc.HandlerRegistry;
  */
 final class UsageReports {
 
-    private static final Duration LEAST_INTERVAL = Duration.ofMillis(500);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(500);
     private static final Duration REFRESH = Duration.ofSeconds(5);
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
 
@@ -56,7 +56,7 @@ final class UsageReports {
         }
 
         boolean isDue(UsageReport report, Duration now) {
-            return !report.equals(sent) && (now.minus(sentAt).compareTo(LEAST_INTERVAL) >= 0
+            return !report.equals(sent) && (now.minus(sentAt).compareTo(MIN_INTERVAL) >= 0
                     || (sent != null && sent.isInReserve() != report.isInReserve()));
         }
     }

@@ -33,8 +33,8 @@ import io.kadmos.dht.storage.Rows;
 public final class RangeServer {
 
     /** Enough to read for one while another is being sent. */
-    private static final int MOST_AT_ONCE = 4;
-    private static final int MOST_WAITING = 64;
+    private static final int MAX_CONCURRENT_LISTINGS = 4;
+    private static final int MAX_WAITING = 64;
 
     private final SlotTable table;
     private final Rows rows;
@@ -57,10 +57,10 @@ public final class RangeServer {
     }
 
     void list(ListKeys request, Consumer<Response> reply) {
-        if (running < MOST_AT_ONCE) {
+        if (running < MAX_CONCURRENT_LISTINGS) {
             running++;
             run(request, reply);
-        } else if (waiting.size() < MOST_WAITING) {
+        } else if (waiting.size() < MAX_WAITING) {
             waiting.add(() -> run(request, reply));
         } else {
             reply.accept(new Response.Busy());

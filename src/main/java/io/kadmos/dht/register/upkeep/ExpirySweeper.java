@@ -31,7 +31,7 @@ public final class ExpirySweeper {
     /** How many values a sweep works on at once: as many as one batch of a client. */
     private static final int CONCURRENCY = 64;
     /** A sweep that lasts longer is not keeping up with the clients. */
-    private static final Duration LONGEST_SWEEP = Duration.ofSeconds(10);
+    private static final Duration MAX_SWEEP = Duration.ofSeconds(10);
     /** How much later a member begins than the member before it. */
     private static final Duration TURN = Duration.ofSeconds(30);
     /** The sweep interval while clients watch keys, so that they learn quickly that a value such as a lock expired. */
@@ -69,7 +69,7 @@ public final class ExpirySweeper {
 
     /** Whether values expire faster than they are swept. */
     public boolean isBehind() {
-        return isSweeping && loop.uptime().minus(sweptAt).compareTo(LONGEST_SWEEP) > 0;
+        return isSweeping && loop.uptime().minus(sweptAt).compareTo(MAX_SWEEP) > 0;
     }
 
     /** Whether the latest sweep had to leave expired values. */

@@ -38,7 +38,7 @@ final class OldTombstones {
     private static final int CONCURRENT_LOADS = 32;
     private static final int PAUSE_PER_PAGE = 4;
     /** A busy node must still drop tombstones faster than one key's writes create them. */
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
     private final SlotTable table;
     private final Rows rows;
@@ -116,7 +116,7 @@ final class OldTombstones {
     }
 
     private Duration pauseAfterPage(Duration began) {
-        return Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_PAGE), LONGEST_PAUSE));
+        return Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_PAGE), MAX_PAUSE));
     }
 
     private static boolean isUpTo(Key key, @Nullable Key last) {

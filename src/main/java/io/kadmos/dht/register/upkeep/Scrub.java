@@ -25,7 +25,7 @@ public final class Scrub {
     private static final long BYTES_PER_SECOND = 8 << 20;
     /** The pause after a pass lasts this many times as long as the pass, within limits. */
     private static final int REST = 20;
-    private static final Duration LONGEST_PAUSE = Duration.ofDays(1);
+    private static final Duration MAX_PAUSE = Duration.ofDays(1);
 
     private final ReplicaContext replica;
     private final EventLoop loop;
@@ -68,7 +68,7 @@ public final class Scrub {
             isFailing = hasSkippedRows;
             lastFullPass = isFailing ? lastFullPass : loop.wallTime();
             long restMillis = loop.uptime().minus(began).toMillis() * REST;
-            loop.schedule(shortestPause.plusMillis(Math.min(restMillis, LONGEST_PAUSE.toMillis())), this::pass);
+            loop.schedule(shortestPause.plusMillis(Math.min(restMillis, MAX_PAUSE.toMillis())), this::pass);
         });
     }
 

@@ -51,7 +51,7 @@ final class SlotPull {
      * down, and it would miss further writes.
      */
     private static final int PAUSE_PER_SCAN = 32;
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     private final ReplicaContext replica;
     private final PreferredMembers members;
@@ -113,7 +113,7 @@ final class SlotPull {
     private void pullDiffering(@Nullable Key after, List<RowDigest> theirs, @Nullable Key next) {
         Duration began = loop.uptime();
         replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
-            pause = Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_SCAN), LONGEST_PAUSE));
+            pause = Collections.min(List.of(loop.uptime().minus(began).multipliedBy(PAUSE_PER_SCAN), MAX_PAUSE));
             Queue<RowDigest> differing = new ArrayDeque<>(theirs);
             ours.ifPresent(listing -> differing.removeAll(new HashSet<>(RepairServer.rows(listing).rows())));
             pull(differing, next);

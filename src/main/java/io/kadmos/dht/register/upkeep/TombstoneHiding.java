@@ -40,8 +40,8 @@ public final class TombstoneHiding {
     /** The pause after a page, as a multiple of the time that the page took. */
     private static final int PAUSE_PER_PAGE = 2;
     /** Limits the rate of walks, each of which leaves a timer. */
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(10);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
     private final SlotContext context;
     private final ReplicaContext replica;
@@ -134,7 +134,7 @@ public final class TombstoneHiding {
 
         private void readPage() {
             if (!mayWrite()) {
-                context.loop().schedule(LONGEST_PAUSE, this::readPage);
+                context.loop().schedule(MAX_PAUSE, this::readPage);
                 return;
             }
             Duration began = context.loop().uptime();
@@ -153,7 +153,7 @@ public final class TombstoneHiding {
 
         private Duration pauseAfterPage(Duration began) {
             return Duration.ofNanos(Math.clamp(context.loop().uptime().minus(began).toNanos() * PAUSE_PER_PAGE,
-                    SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos()));
+                    MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
         }
 
         private void yieldTurn(Page page) {

@@ -34,7 +34,7 @@ import io.kadmos.dht.runtime.EventLoop;
  */
 final class CatchUps {
 
-    private static final int AT_ONCE = 8;
+    private static final int MAX_CONCURRENT_CATCH_UPS = 8;
     private static final Call CALL = Call.within(Duration.ofSeconds(5));
     private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -75,7 +75,7 @@ final class CatchUps {
     }
 
     private void next() {
-        while (running < AT_ONCE && !waiting.isEmpty()) {
+        while (running < MAX_CONCURRENT_CATCH_UPS && !waiting.isEmpty()) {
             running++;
             waiting.remove().run();
         }

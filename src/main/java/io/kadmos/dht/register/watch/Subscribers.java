@@ -29,17 +29,17 @@ import io.kadmos.dht.register.coordinator.round.GatewayContext;
 public final class Subscribers {
 
     /** A subscriber takes a few hundred bytes here. A caller that holds a connection for each has its own limit. */
-    static final int MOST = 1 << 16;
+    static final int MAX_SUBSCRIBERS = 1 << 16;
 
     private static final Duration TICK = Duration.ofMillis(500);
     /** A polling client returns within this time. */
     private static final Duration LINGERING = Duration.ofSeconds(10);
     /** After a longer gap, the change logs of nodes may lack rows that they received by state transfer. */
-    private static final Duration LONGEST_BREAK = Duration.ofSeconds(10);
+    private static final Duration MAX_BREAK = Duration.ofSeconds(10);
     /** How long a gateway waits for nodes that can still report all changes. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Another gateway's clock may be ahead of this one until the two exchange a message. */
-    private static final Duration MOST_AHEAD = Duration.ofMinutes(1);
+    private static final Duration MAX_AHEAD = Duration.ofMinutes(1);
     /** Matches any timestamp. */
     private static final long EVER = Long.MAX_VALUE - 1;
 
@@ -75,7 +75,7 @@ public final class Subscribers {
 
     /** Delivers the watched changes to a subscriber until it unsubscribes. */
     public void watch(Subscription subscription) {
-        if (all.count() >= MOST) {
+        if (all.count() >= MAX_SUBSCRIBERS) {
             subscription.end(End.TOO_MANY);
             return;
         }
@@ -125,7 +125,7 @@ public final class Subscribers {
 
     /** No node has reported this position yet, so changes before it would be missed. */
     private boolean isAhead(long since) {
-        return since - gateway.clock().latest() > HybridClock.span(MOST_AHEAD);
+        return since - gateway.clock().latest() > HybridClock.span(MAX_AHEAD);
     }
 
     private void tick() {
@@ -180,7 +180,7 @@ public final class Subscribers {
 
     private void advance() {
         long reached = feeds.reportedSince(reported);
-        boolean isLongBreak = reached - reported > HybridClock.span(LONGEST_BREAK);
+        boolean isLongBreak = reached - reported > HybridClock.span(MAX_BREAK);
         boolean isOverdue = gateway.loop().uptime().minus(reportedAt).compareTo(TIMEOUT) > 0;
         if (reached > reported && !isLongBreak) {
             reach(reached);

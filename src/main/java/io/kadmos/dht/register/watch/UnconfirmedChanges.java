@@ -42,7 +42,7 @@ final class UnconfirmedChanges {
      */
     private static final Duration TIMEOUT_WITH_LARGE = Duration.ofSeconds(2);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-    private static final int ROUNDS_AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_ROUNDS = 32;
     private static final Call CALL = Call.within(Duration.ofSeconds(5));
     /** Above this backlog, nodes hold back their changes. */
     private static final int BUSY = 4_096;
@@ -192,7 +192,7 @@ final class UnconfirmedChanges {
                 Duration now = now();
                 List<Key> late = open.entrySet().stream()
                         .filter(each -> each.getValue().isOverdue(now))
-                        .limit(ROUNDS_AT_ONCE - rounds).map(Map.Entry::getKey).toList();
+                        .limit(MAX_CONCURRENT_ROUNDS - rounds).map(Map.Entry::getKey).toList();
                 late.forEach(this::decide);
                 check();
             });

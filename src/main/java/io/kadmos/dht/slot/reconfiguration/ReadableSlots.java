@@ -41,10 +41,10 @@ final class ReadableSlots {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** The same concurrency as for state transfers, because a page may read 1 MiB from the disk. */
-    private static final int AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_SLOTS = 32;
 
     /** Each loaded row may hold 1 MiB until it leaves the member's cache. */
-    private static final int LOADING_AT_ONCE = 8;
+    private static final int MAX_CONCURRENT_LOADS = 8;
     /** What a state transfer handles with one page. */
     private static final int MAX_UNDROPPED_ROWS = Response.StateTransferPage.MAX_ROWS;
 
@@ -135,7 +135,7 @@ final class ReadableSlots {
     }
 
     private void proceed() {
-        while (open < (losesCopy ? LOADING_AT_ONCE : AT_ONCE) && !waiting.isEmpty()) {
+        while (open < (losesCopy ? MAX_CONCURRENT_LOADS : MAX_CONCURRENT_SLOTS) && !waiting.isEmpty()) {
             waiting.remove().run();
         }
         if (open == 0) {

@@ -48,7 +48,7 @@ final class ReconfigurationRun {
     private static final int ANNOUNCE_ATTEMPTS = 5;
     /** The pause before the joining replica is polled again. It doubles each time, up to the maximum. */
     private static final Duration PRE_COPY_PAUSE = Duration.ofMillis(10);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(50);
     /** After this long without progress, the pre-copied slots proceed alone. {@link Rebalancing} retries the rest. */
     private static final Duration PRE_COPY_TIMEOUT = Duration.ofSeconds(30);
 
@@ -160,7 +160,7 @@ final class ReconfigurationRun {
             checkSpaceAndDecide(change.slots().stream().filter(copied::contains).toList());
         } else {
             context.loop().schedule(pause, this::preCopy);
-            pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+            pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
         }
     }
 

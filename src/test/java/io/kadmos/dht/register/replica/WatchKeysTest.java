@@ -33,7 +33,7 @@ class WatchKeysTest {
 
     private static final KeyPrefixes WATCHED = KeyPrefixes.covering(List.of(Bytes.wrap(KEY.utf8())));
     private static final Duration MOMENT = ofMillis(10);
-    private static final int MOST_GATEWAYS = 1_024;
+    private static final int MAX_GATEWAYS = 1_024;
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final ReplicaFixture node = trio.first;
@@ -99,11 +99,11 @@ class WatchKeysTest {
 
     @Test
     void aGatewayTooManyIsRefusedUntilSilentOnesAreForgotten() {
-        IntStream.range(0, MOST_GATEWAYS).forEach(gateway -> node.ask(firstRequest, gateway));
-        assertThat(node.ask(firstRequest, MOST_GATEWAYS)).containsExactly(new Response.Busy());
+        IntStream.range(0, MAX_GATEWAYS).forEach(gateway -> node.ask(firstRequest, gateway));
+        assertThat(node.ask(firstRequest, MAX_GATEWAYS)).containsExactly(new Response.Busy());
         assertThat(node.ask(firstRequest)).singleElement().isInstanceOf(Response.KeysChanged.class);
         trio.pass(ofMinutes(2));
-        assertThat(node.ask(firstRequest, MOST_GATEWAYS)).singleElement().isInstanceOf(Response.KeysChanged.class);
+        assertThat(node.ask(firstRequest, MAX_GATEWAYS)).singleElement().isInstanceOf(Response.KeysChanged.class);
     }
 
     @Test

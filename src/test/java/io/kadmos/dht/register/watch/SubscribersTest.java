@@ -186,7 +186,7 @@ class SubscribersTest {
         WatchedKeys keys = one("a");
         RecordingSubscriber crowd = new RecordingSubscriber();
         cluster.watch(keys, crowd);
-        IntStream.range(1, Subscribers.MOST).forEach(_ -> cluster.join(keys, WatchHandle.NOW, crowd));
+        IntStream.range(1, Subscribers.MAX_SUBSCRIBERS).forEach(_ -> cluster.join(keys, WatchHandle.NOW, crowd));
         cluster.watch(keys, subscriber);
         assertThat(crowd.end()).isEmpty();
         assertThat(subscriber.end()).contains(End.TOO_MANY);

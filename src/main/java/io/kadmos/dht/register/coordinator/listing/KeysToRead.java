@@ -24,7 +24,7 @@ import io.kadmos.dht.register.coordinator.round.Deadline;
 final class KeysToRead {
 
     /** Enough to share disk syncs, but few compared with client requests. */
-    private static final int AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_KEYS = 32;
 
     private final RangeContext context;
     private final ListingDetail detail;
@@ -57,7 +57,7 @@ final class KeysToRead {
             return;
         }
         Iterator<Key> left = keys.iterator();
-        for (int i = 0; i < Math.min(AT_ONCE, keys.size()); i++) {
+        for (int i = 0; i < Math.min(MAX_CONCURRENT_KEYS, keys.size()); i++) {
             readNext(left);
         }
     }

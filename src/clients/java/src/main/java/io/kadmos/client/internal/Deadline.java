@@ -10,8 +10,8 @@ import java.time.InstantSource;
  */
 public final class Deadline {
 
-    private static final Duration LONGEST = Duration.ofDays(100 * 365);
-    private static final Deadline NEVER = after(LONGEST);
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365);
+    private static final Deadline NEVER = after(MAX_TIMEOUT);
 
     private final InstantSource clock;
     private final long nanos;
@@ -24,7 +24,7 @@ public final class Deadline {
     }
 
     static Deadline after(Duration duration, InstantSource clock) {
-        Duration limited = min(duration, LONGEST);
+        Duration limited = min(duration, MAX_TIMEOUT);
         return new Deadline(clock, System.nanoTime() + limited.toNanos(), clock.instant().plus(limited));
     }
 
