@@ -41,6 +41,11 @@
         <property name="ignorePattern" value="^(package|import) |https?://"/>
     </module>
     <module name="FileTabCharacter"/>
+    <module name="RegexpSingleline">
+        <property name="id" value="BlockTag"/>
+        <property name="format" value="^\s*/?\*+\s*[^\s*].*\s@(throws|param|return)\s"/>
+        <property name="message" value="A block tag must begin its line, or Javadoc treats it as text."/>
+    </module>
 
     <module name="TreeWalker">
         <module name="SuppressWarningsHolder"/>

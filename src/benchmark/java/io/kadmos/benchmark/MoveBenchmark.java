@@ -207,7 +207,11 @@ public final class MoveBenchmark {
         System.out.println(label + ", " + options.name() + ": " + result);
     }
 
-    /** Runs a program, and returns its output. @throws IOException if it fails */
+    /**
+     * Runs a program, and returns its output.
+     *
+     * @throws IOException if it fails
+     */
     static String execute(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = process.inputReader().readAllAsString();

@@ -49,7 +49,11 @@ public final class AccessTokens {
         return tokens;
     }
 
-    /** Reads the text of a tokens file. @throws IllegalArgumentException with one line that says what is wrong */
+    /**
+     * Reads the text of a tokens file.
+     *
+     * @throws IllegalArgumentException with one line that says what is wrong
+     */
     public static AccessTokens parse(String yaml) {
         return TokensFormat.parse(yaml);
     }

@@ -78,7 +78,11 @@ public final class Authenticator implements AutoCloseable {
         inForce = InForce.of(inForce.file, inForce.statics, issuers, sessions);
     }
 
-    /** The owner of a token. @throws Problem that names the check which the token fails */
+    /**
+     * The owner of a token.
+     *
+     * @throws Problem that names the check which the token fails
+     */
     public Principal authenticate(String text) {
         InForce first = inForce;
         AccessToken found = unexpired(find(first, text));
@@ -100,7 +104,11 @@ public final class Authenticator implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** The text of a new session. @throws Problem if the token cannot be exchanged */
+    /**
+     * The text of a new session.
+     *
+     * @throws Problem if the token cannot be exchanged
+     */
     public String openSession(String text) {
         InForce now = inForce;
         return now.sessions.issue(unexpired(find(now, text)), now.file, clock.instant());

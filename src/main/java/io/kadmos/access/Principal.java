@@ -57,7 +57,11 @@ public final class Principal {
         return new Principal(token, other.atStart, other.inForce, other.expiryCheck);
     }
 
-    /** Checks an action on a key. @throws Problem if a permission is missing */
+    /**
+     * Checks an action on a key.
+     *
+     * @throws Problem if a permission is missing
+     */
     public void require(Action action, Key key) {
         AccessToken now = current.get();
         for (Permission needed : action.permissions()) {

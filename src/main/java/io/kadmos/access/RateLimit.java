@@ -28,14 +28,22 @@ public final class RateLimit {
         return requestsPerSecond > 0;
     }
 
-    /** Counts a request. @throws Problem if it is one too many */
+    /**
+     * Counts a request.
+     *
+     * @throws Problem if it is one too many
+     */
     public void count(ClientNetwork client) {
         if (isOn() && !requests.admits(client)) {
             throw exceeded("requests", 1);
         }
     }
 
-    /** Counts the keys of a transaction. @throws Problem if earlier transactions have used up the limit */
+    /**
+     * Counts the keys of a transaction.
+     *
+     * @throws Problem if earlier transactions have used up the limit
+     */
     public void countTransaction(ClientNetwork client, int keys) {
         Duration wait = isOn() ? transactionKeys.admit(client, keys) : Duration.ZERO;
         if (wait.isPositive()) {

@@ -41,7 +41,11 @@ public record Sessions(List<SecretKey> keys, Supplier<String> clusterId) {
         return new JOSEObjectType(TYPE).equals(token.getHeader().getType());
     }
 
-    /** Exchanges an issuer's token. @throws Problem if it has no identity with sessions */
+    /**
+     * Exchanges an issuer's token.
+     *
+     * @throws Problem if it has no identity with sessions
+     */
     String issue(AccessToken token, AccessTokens file, Instant now) {
         if (token.type() != AccessToken.Type.JWT) {
             throw Principal.forbidden("only an issuer's token can be exchanged, not a session or a static token");

@@ -45,7 +45,11 @@ final class SignedTokens {
         return verified.getIfPresent(text);
     }
 
-    /** Verifies all but the expiry; empty if the text does not look like a JWT. @throws Problem if it is invalid */
+    /**
+     * Verifies all but the expiry; empty if the text does not look like a JWT.
+     *
+     * @throws Problem if it is invalid
+     */
     Optional<AccessToken> verify(String text, Instant now) {
         if (text.length() > MAX_CHARACTERS) {
             throw TokenCheck.SIZE.failed("the token must have at most " + MAX_CHARACTERS + " characters");

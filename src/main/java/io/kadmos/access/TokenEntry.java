@@ -23,7 +23,11 @@ public record TokenEntry(String sha256, AccessToken token) {
     /** An entry that a client has sent, and what is valid in it but probably a mistake. */
     public record Parsed(TokenEntry entry, List<String> warnings) {}
 
-    /** Validates an entry whose name may be left out. @throws IllegalArgumentException with the line and the cause */
+    /**
+     * Validates an entry whose name may be left out.
+     *
+     * @throws IllegalArgumentException with the line and the cause
+     */
     public static Parsed parse(String name, String json) {
         return TokensFormat.parseEntry(name, json);
     }

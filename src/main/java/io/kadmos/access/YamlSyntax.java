@@ -52,7 +52,11 @@ public final class YamlSyntax {
 
     private YamlSyntax() {}
 
-    /** The root of a document; empty if there is none. @throws IllegalArgumentException with one line */
+    /**
+     * The root of a document; empty if there is none.
+     *
+     * @throws IllegalArgumentException with one line
+     */
     public static Optional<Node> parse(String text) {
         Optional<Mark> cycle;
         try {

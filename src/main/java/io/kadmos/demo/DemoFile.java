@@ -22,7 +22,11 @@ record DemoFile(String cluster, int initialNodes, int zones) {
     private static final Pattern CONTENT = Pattern
             .compile("cluster=([\\w-]+)\\s+initial-nodes=([0-9]{1,2})\\s+zones=([0-9]{1,2})\\s*");
 
-    /** Empty if the directory has no such file. @throws SettingException if the file is invalid */
+    /**
+     * Empty if the directory has no such file.
+     *
+     * @throws SettingException if the file is invalid
+     */
     static Optional<DemoFile> read(Path directory) {
         Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {

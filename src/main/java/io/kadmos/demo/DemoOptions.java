@@ -73,7 +73,11 @@ public record DemoOptions(Optional<Integer> nodes, int k, Optional<Integer> zone
         otherArguments = List.copyOf(otherArguments);
     }
 
-    /** Reads options in the forms {@code --nodes 32} and {@code --nodes=32}. @throws SettingException if invalid */
+    /**
+     * Reads options in the forms {@code --nodes 32} and {@code --nodes=32}.
+     *
+     * @throws SettingException if invalid
+     */
     public static DemoOptions parse(List<String> arguments) {
         Map<Option, Integer> given = new EnumMap<>(Option.class);
         List<String> others = new ArrayList<>();

@@ -12,7 +12,11 @@ import io.kadmos.problem.Problem.Kind;
  */
 public record KeyNames(int maxBytes) {
 
-    /** A key from elsewhere than a path. @throws Problem if no path could carry it */
+    /**
+     * A key from elsewhere than a path.
+     *
+     * @throws Problem if no path could carry it
+     */
     public Key of(String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             throw bad("a key must be valid Unicode"); // half a character would become a question mark: another key
@@ -20,7 +24,11 @@ public record KeyNames(int maxBytes) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The key with these bytes. @throws Problem if it is invalid */
+    /**
+     * The key with these bytes.
+     *
+     * @throws Problem if it is invalid
+     */
     public Key of(byte[] utf8) {
         if (utf8.length == 0 || utf8.length > maxBytes) {
             throw bad("a key must be 1 to " + maxBytes + " bytes long, but has " + utf8.length + " bytes");

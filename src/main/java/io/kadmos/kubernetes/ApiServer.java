@@ -173,7 +173,11 @@ public final class ApiServer {
         };
     }
 
-    /** Reads a document about the issuer of service account tokens. @throws IOException with the cause */
+    /**
+     * Reads a document about the issuer of service account tokens.
+     *
+     * @throws IOException with the cause
+     */
     public String issuerDocument(String path) throws IOException {
         try {
             HttpResponse<String> response = get(path, "*/*");

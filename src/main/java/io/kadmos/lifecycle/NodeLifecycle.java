@@ -21,7 +21,11 @@ public final class NodeLifecycle implements AutoCloseable {
         this.description = description;
     }
 
-    /** Starts the node and waits until it runs. @throws StorageException if its disk cannot be trusted */
+    /**
+     * Starts the node and waits until it runs.
+     *
+     * @throws StorageException if its disk cannot be trusted
+     */
     public void start() {
         await(node.start());
         LOG.info("{} started", description);

@@ -63,7 +63,11 @@ public final class ClusterService {
         return calls.await(node.list(slot, after, call));
     }
 
-    /** The time by which the node expires keys. @throws Problem if the node's clock is not trusted */
+    /**
+     * The time by which the node expires keys.
+     *
+     * @throws Problem if the node's clock is not trusted
+     */
     public Instant time() {
         return calls.await(node.time()).instant()
                 .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CLOCK_SKEW));
@@ -108,7 +112,11 @@ public final class ClusterService {
         return calls.await(node.routingTable());
     }
 
-    /** The routing table of another node. @throws Problem if that node is unknown or does not respond */
+    /**
+     * The routing table of another node.
+     *
+     * @throws Problem if that node is unknown or does not respond
+     */
     public RoutingReport routingTable(Id other) {
         return calls.await(node.routingTable(other, call))
                 .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND, "node " + other + " is unknown to this node or does"
@@ -135,7 +143,11 @@ public final class ClusterService {
                 .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED));
     }
 
-    /** Runs a lookup. @throws Problem if too many lookups are under way */
+    /**
+     * Runs a lookup.
+     *
+     * @throws Problem if too many lookups are under way
+     */
     public LookupReport lookup(Id target) {
         LookupReport report = calls.await(calls.admitted(() -> node.lookup(target)));
         if (report.end() == LookupReport.End.OVERLOAD) {

@@ -74,14 +74,22 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
         return false;
     }
 
-    /** Creates the marker of a folder. @throws Problem if it exists */
+    /**
+     * Creates the marker of a folder.
+     *
+     * @throws Problem if it exists
+     */
     public Written create(Requester requester, Key folder, Optional<String> idempotencyKey) throws IOException {
         return values.put(requester, folder,
                 new Content(FolderMarker.TYPE, Body.NOT_ENCODED, 0, InputStream.nullInputStream()),
                 WriteOptions.ifUnchanged(Optional.empty()).withIdempotencyKey(idempotencyKey));
     }
 
-    /** Checks that the principal may see and delete every key of a folder. @throws Problem if not */
+    /**
+     * Checks that the principal may see and delete every key of a folder.
+     *
+     * @throws Problem if not
+     */
     public static void authorizeDelete(Requester requester, Key folder) {
         requester.principal().require(Action.READ, folder);
         requester.principal().require(Action.DELETE, folder);

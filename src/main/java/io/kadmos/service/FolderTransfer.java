@@ -61,7 +61,11 @@ final class FolderTransfer {
         REVERSE
     }
 
-    /** Reads both markers. @throws Problem if the transfer is not allowed, or has no source */
+    /**
+     * Reads both markers.
+     *
+     * @throws Problem if the transfer is not allowed, or has no source
+     */
     FolderTransfer(FolderService folders, Requester requester, Transfer transfer, boolean withMembers) {
         this.folders = folders;
         this.requester = requester;
@@ -106,7 +110,11 @@ final class FolderTransfer {
         return ofDestination.state().filter(state -> state.is(Role.MOVE_DESTINATION, source)).isPresent();
     }
 
-    /** Changes nothing. @throws Problem if the transfer is refused */
+    /**
+     * Changes nothing.
+     *
+     * @throws Problem if the transfer is refused
+     */
     private Mode plan() {
         Optional<Found> marker = ofDestination.original();
         boolean hasMembers = folders.hasMembers(requester, destination);

@@ -99,7 +99,11 @@ final class FolderWalk {
         }));
     }
 
-    /** The first key inside a folder that meets a condition. @throws Problem if the folder cannot be listed */
+    /**
+     * The first key inside a folder that meets a condition.
+     *
+     * @throws Problem if the folder cannot be listed
+     */
     Optional<Found> find(Key folder, Predicate<Found> condition) {
         List<Found> found = new ArrayList<>();
         forEachPage(folder, page -> !found.addAll(page.stream().filter(condition).limit(1).toList()));

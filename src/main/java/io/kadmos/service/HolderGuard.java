@@ -45,7 +45,11 @@ public record HolderGuard(KeyOperations store) {
         Written write(WriteOptions options) throws IOException;
     }
 
-    /** Runs a write whose body can be read only once. @throws Problem if the lock is not held with that ID */
+    /**
+     * Runs a write whose body can be read only once.
+     *
+     * @throws Problem if the lock is not held with that ID
+     */
     public Written once(Requester requester, Key key, WriteOptions options, Claim claim, Guarded write)
             throws IOException {
         WriteOptions unchanged = check(requester, key, options, claim);

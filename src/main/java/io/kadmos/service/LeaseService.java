@@ -110,7 +110,11 @@ public final class LeaseService {
         }
     }
 
-    /** Sets a new TTL. @throws Problem if the lease has ended */
+    /**
+     * Sets a new TTL.
+     *
+     * @throws Problem if the lease has ended
+     */
     public Written renew(Requester requester, Key key, Lease lease, Duration timeToLive, Conditions conditions)
             throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "LOCK").write(() -> {
@@ -142,7 +146,11 @@ public final class LeaseService {
         });
     }
 
-    /** Deletes the lock. @throws Problem if the lease has ended in any other way than by such a release */
+    /**
+     * Deletes the lock.
+     *
+     * @throws Problem if the lease has ended in any other way than by such a release
+     */
     public Written release(Requester requester, Key key, Lease lease, Conditions conditions) throws IOException {
         return new AuditedOperation(requester, Action.UPDATE, key, "UNLOCK").write(() -> {
             ClientWrite delete = new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key,

@@ -50,7 +50,11 @@ public record ListedValues(KeyValueService service) {
     private record Reading(Found listed, @Nullable PendingOperation<Optional<Read.Value>> read,
             CompletableFuture<Boolean> isNext) {}
 
-    /** Delivers the keys that still exist. @throws Problem if the client has lost its permission */
+    /**
+     * Delivers the keys that still exist.
+     *
+     * @throws Problem if the client has lost its permission
+     */
     public void read(Requester requester, List<Found> keys, Sink sink) throws IOException {
         Requester reader = keys.size() > Cost.SMALL_PAGE ? requester.with(Queueing.Rule.FINISHING) : requester;
         Deque<Reading> window = new ArrayDeque<>();

@@ -235,7 +235,11 @@ public final class LockService {
         return admission.single().hold(result, result instanceof Held(var holder) ? holder.value().length() : 0);
     }
 
-    /** Checks a key before a delete that is meant to release a lock. @throws Problem if it holds a Terraform state */
+    /**
+     * Checks a key before a delete that is meant to release a lock.
+     *
+     * @throws Problem if it holds a Terraform state
+     */
     public void requireNoState(Requester requester, Key key) throws IOException {
         requester.principal().require(Action.DELETE, key);
         states.requireNoState(requester, key);

@@ -51,7 +51,11 @@ final class OwnedMarker {
         return version;
     }
 
-    /** Returns the new version. @throws Problem if another request has changed the marker */
+    /**
+     * Returns the new version.
+     *
+     * @throws Problem if another request has changed the marker
+     */
     Version write(String type) throws IOException {
         Version written = change(type, Optional.empty());
         version = Optional.of(written);

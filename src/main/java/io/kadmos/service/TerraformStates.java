@@ -52,14 +52,22 @@ record TerraformStates(KeyOperations store, LargeValues large) {
         return problem.with("ID", "none (" + problem.getMessage() + ")");
     }
 
-    /** Reads a key. @throws Problem if it holds a state */
+    /**
+     * Reads a key.
+     *
+     * @throws Problem if it holds a state
+     */
     void requireNoState(Requester requester, Key key) throws IOException {
         try (Reserved<Optional<Read.Value>> found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             requireNoState(requester, found.get());
         }
     }
 
-    /** Checks the value that a read has found. @throws Problem if it is a state */
+    /**
+     * Checks the value that a read has found.
+     *
+     * @throws Problem if it is a state
+     */
     void requireNoState(Requester requester, Optional<Read.Value> found) throws IOException {
         if (found.isPresent() && isState(found.get().body(), requester)) {
             throw visible(new Problem(Kind.UNSUITABLE_VALUE, MISCONFIGURATION));

@@ -55,7 +55,11 @@ final class TrainingLoad {
         this.token = credentials.token();
     }
 
-    /** Waits until the nodes are ready, and sends all requests. @throws IOException if one keeps failing */
+    /**
+     * Waits until the nodes are ready, and sends all requests.
+     *
+     * @throws IOException if one keeps failing
+     */
     void run() throws IOException, InterruptedException {
         for (Ports node : cluster) {
             send(node.managementUrl(), "GET", "/actuator/health/readiness", NO_BODY);

@@ -38,7 +38,11 @@ final class HelmTemplate {
         return with("--set=" + key + "=" + value);
     }
 
-    /** Returns the manifests. @throws IllegalStateException with Helm's error, if it refuses the chart or a value */
+    /**
+     * Returns the manifests.
+     *
+     * @throws IllegalStateException with Helm's error, if it refuses the chart or a value
+     */
     String call() throws IOException {
         Path errors = Files.createTempFile("helm", ".log");
         try {

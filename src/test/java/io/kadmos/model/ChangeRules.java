@@ -26,7 +26,11 @@ record ChangeRules(Exchange exchange, Change change) {
     /** An expiry is computed a little earlier or later than the write is applied. */
     private static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-    /** Returns the origin of the new value. @throws Violation if no operation of the request allows the change */
+    /**
+     * Returns the origin of the new value.
+     *
+     * @throws Violation if no operation of the request allows the change
+     */
     Origin check() {
         List<Request> naming = exchange.request.operations().stream().filter(this::names).toList();
         require(!naming.isEmpty(), "a request changes only the keys that it names", this);

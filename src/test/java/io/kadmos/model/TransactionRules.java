@@ -35,7 +35,11 @@ record TransactionRules(Exchange exchange) {
         return JsonMapper.shared().readTree(exchange.response.join().body());
     }
 
-    /** Whether this request has applied the list. @throws Violation if its response is not true */
+    /**
+     * Whether this request has applied the list.
+     *
+     * @throws Violation if its response is not true
+     */
     boolean hasRunThen() {
         boolean isReplay = exchange.response.join().headers().firstValue("Idempotent-Replayed").isPresent();
         require(!isReplay || exchange.request.options().idempotencyKey() != null,

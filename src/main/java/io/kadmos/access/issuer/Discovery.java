@@ -61,7 +61,11 @@ public final class Discovery implements KeySource {
         }
     }
 
-    /** A text member of a discovery document. @throws IOException if it is missing */
+    /**
+     * A text member of a discovery document.
+     *
+     * @throws IOException if it is missing
+     */
     public static String member(String document, String name) throws IOException {
         return Json.parse(document).filter(json -> json.isText(name)).map(json -> json.text(name))
                 .orElseThrow(() -> new IOException("the discovery document must be JSON with the member " + name));

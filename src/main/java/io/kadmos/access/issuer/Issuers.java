@@ -63,7 +63,11 @@ public final class Issuers implements AutoCloseable {
         return all.values().stream().filter(SigningKeys::isFailing).count();
     }
 
-    /** Verifies a token. @throws Problem that names the failed check */
+    /**
+     * Verifies a token.
+     *
+     * @throws Problem that names the failed check
+     */
     public Verified verify(SignedJWT token, JWTClaimsSet claims, Instant now) {
         Map.Entry<Issuer, SigningKeys> entry = select(claims.getIssuer());
         Issuer issuer = entry.getKey();

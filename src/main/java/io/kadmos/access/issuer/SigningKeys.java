@@ -65,7 +65,11 @@ final class SigningKeys implements AutoCloseable {
         return failure != null;
     }
 
-    /** Waits for keys that are newer than this call. @throws Problem, which a client may retry, if there are none */
+    /**
+     * Waits for keys that are newer than this call.
+     *
+     * @throws Problem, which a client may retry, if there are none
+     */
     Known awaitFresh() {
         if (waiting.tryAcquire()) {
             try {

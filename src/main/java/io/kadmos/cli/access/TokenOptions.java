@@ -38,7 +38,11 @@ final class TokenOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec command = CommandSpec.create();
 
-    /** A new {@code token}, and its {@code entry}. @throws Failure if an option is invalid */
+    /**
+     * A new {@code token}, and its {@code entry}.
+     *
+     * @throws Failure if an option is invalid
+     */
     Json generate(String name) {
         checkName(name);
         byte[] secret = new byte[TOKEN_BYTES];

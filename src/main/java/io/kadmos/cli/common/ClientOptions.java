@@ -59,7 +59,11 @@ public final class ClientOptions {
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
     boolean wantsHelp;
 
-    /** The client for these options. @throws Failure if an option is invalid */
+    /**
+     * The client for these options.
+     *
+     * @throws Failure if an option is invalid
+     */
     public Nodes connect(Terminal terminal) {
         return connect(terminal, retryTime());
     }

@@ -201,7 +201,11 @@ public final class Terminal {
         }
     }
 
-    /** Asks a question, unless {@code --yes} was given. @throws Failure unless the operator confirms */
+    /**
+     * Asks a question, unless {@code --yes} was given.
+     *
+     * @throws Failure unless the operator confirms
+     */
     public void confirm(String request, boolean isConfirmed) {
         if (isConfirmed) {
             return;

@@ -62,7 +62,11 @@ final class ImportKeys {
         }
     }
 
-    /** Must precede {@link #read}. Returns what is probably a mistake. @throws IOException for any defect */
+    /**
+     * Must precede {@link #read}. Returns what is probably a mistake.
+     *
+     * @throws IOException for any defect
+     */
     Set<String> verify(ImportFile file, DoubleConsumer progress) throws IOException {
         long removed = file.read(this::inspect, share -> progress.accept(share / 2));
         if (removed > 0) {

@@ -31,7 +31,11 @@ enum ImportSource {
         };
     }
 
-    /** Infers the source from the fields. @throws ImportFile.Defect if they do not show it */
+    /**
+     * Infers the source from the fields.
+     *
+     * @throws ImportFile.Defect if they do not show it
+     */
     private static ImportSource detect(Json object, boolean isInArray) {
         if (object.has("put")) {
             return BATCH_LINE;

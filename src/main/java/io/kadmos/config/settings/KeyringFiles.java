@@ -21,7 +21,11 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
     /** Far more than any secret needs. */
     private static final int MAX_FILE_BYTES = 4096;
 
-    /** Reads a directory. @throws IllegalArgumentException with the reason in one line */
+    /**
+     * Reads a directory.
+     *
+     * @throws IllegalArgumentException with the reason in one line
+     */
     static KeyringFiles read(Path directory) {
         SortedMap<String, String> secrets = new TreeMap<>();
         try (DirectoryStream<Path> keys = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
@@ -39,7 +43,11 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
         return new KeyringFiles(secrets, SettingFiles.text(directory.resolve("primary"), MAX_FILE_BYTES).strip());
     }
 
-    /** Builds the keyring. @throws IllegalArgumentException with a one-line reason if the files are invalid */
+    /**
+     * Builds the keyring.
+     *
+     * @throws IllegalArgumentException with a one-line reason if the files are invalid
+     */
     Keyring keyring() {
         String primarySecret = secrets.get(primary);
         if (primarySecret == null) {

@@ -8,7 +8,11 @@ public record Share(double fraction) {
 
     private static final Pattern PERCENT = Pattern.compile("([0-9]{1,3}(?:\\.[0-9]{1,3})?) ?%");
 
-    /** Parses {@code 85%}; called by Spring. @throws ValueNotAllowedException for anything but 0 to 100 percent */
+    /**
+     * Parses {@code 85%}; called by Spring.
+     *
+     * @throws ValueNotAllowedException for anything but 0 to 100 percent
+     */
     public static Share of(String text) {
         Matcher matcher = PERCENT.matcher(text.strip());
         double percent = matcher.matches() ? Double.parseDouble(matcher.group(1)) : Double.NaN;

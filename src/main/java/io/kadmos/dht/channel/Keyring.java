@@ -26,7 +26,11 @@ public final class Keyring {
         this.keys = List.copyOf(keys);
     }
 
-    /** A keyring of one secret. @throws IllegalArgumentException if it is too short */
+    /**
+     * A keyring of one secret.
+     *
+     * @throws IllegalArgumentException if it is too short
+     */
     public static Keyring of(String secret) {
         return of(secret, List.of());
     }

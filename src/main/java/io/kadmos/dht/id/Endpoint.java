@@ -26,7 +26,11 @@ public record Endpoint(boolean isIpv6, long high, long low, int port) {
         }
     }
 
-    /** An endpoint of 4 (IPv4) or 16 (IPv6) address bytes. @throws IllegalArgumentException for any other length */
+    /**
+     * An endpoint of 4 (IPv4) or 16 (IPv6) address bytes.
+     *
+     * @throws IllegalArgumentException for any other length
+     */
     public static Endpoint of(byte[] address, int port) {
         ByteBuffer buffer = ByteBuffer.wrap(address);
         return switch (address.length) {

@@ -43,7 +43,11 @@ public record Id(long high, long middle, int low) implements Comparable<Id> {
         return new Id(buffer.getLong(), buffer.getLong(), buffer.getInt());
     }
 
-    /** Parses 40 hexadecimal characters. @throws IllegalArgumentException if the text is anything else */
+    /**
+     * Parses 40 hexadecimal characters.
+     *
+     * @throws IllegalArgumentException if the text is anything else
+     */
     public static Id parse(String hex) {
         if (hex.length() != 2 * BYTES) {
             throw new IllegalArgumentException("ID must be " + 2 * BYTES + " hexadecimal digits: " + hex);

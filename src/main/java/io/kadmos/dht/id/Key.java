@@ -51,12 +51,20 @@ public final class Key implements Comparable<Key> {
         this.utf8 = utf8;
     }
 
-    /** The key with this text. @throws IllegalArgumentException if it is empty, too long or not valid Unicode */
+    /**
+     * The key with this text.
+     *
+     * @throws IllegalArgumentException if it is empty, too long or not valid Unicode
+     */
     public static Key of(String text) {
         return ofUtf8(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The key with these bytes, which are copied. @throws IllegalArgumentException if they are not a key */
+    /**
+     * The key with these bytes, which are copied.
+     *
+     * @throws IllegalArgumentException if they are not a key
+     */
     public static Key ofUtf8(byte[] utf8) {
         if (!isAscii(utf8)) {
             try {

@@ -96,12 +96,20 @@ public final class NodeAccess {
                 (running, done) -> running.accessChanges().readReachable(() -> done.accept(document())));
     }
 
-    /** Replaces the content of a base from {@link #readAll}. @throws IllegalStateException if the feature is off */
+    /**
+     * Replaces the content of a base from {@link #readAll}.
+     *
+     * @throws IllegalStateException if the feature is off
+     */
     public CompletableFuture<AccessOutcome> edit(AccessDocument base, String content) {
         return change((running, done) -> running.accessChanges().edit(base, content, done));
     }
 
-    /** Revokes the tokens of one name permanently. @throws IllegalStateException if the feature is off */
+    /**
+     * Revokes the tokens of one name permanently.
+     *
+     * @throws IllegalStateException if the feature is off
+     */
     public CompletableFuture<AccessOutcome> revoke(Set<String> hashes, String name) {
         return change((running, done) -> running.accessChanges().revoke(hashes, name, done));
     }

@@ -78,7 +78,11 @@ public record AccessDocument(long revision, String content, SortedMap<String, Re
         out.writeBytes(utf8);
     }
 
-    /** Reads all remaining bytes. @throws IllegalArgumentException unless {@link #encode} has written them */
+    /**
+     * Reads all remaining bytes.
+     *
+     * @throws IllegalArgumentException unless {@link #encode} has written them
+     */
     public static AccessDocument decode(ByteBuffer in) {
         try {
             if (in.get() != FORMAT) {

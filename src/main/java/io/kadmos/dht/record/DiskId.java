@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskId(long high, long low) implements Comparable<DiskId> {
 
-    /** Reads {@link #hex()} back. @throws IllegalArgumentException if the text is anything else */
+    /**
+     * Reads {@link #hex()} back.
+     *
+     * @throws IllegalArgumentException if the text is anything else
+     */
     public static DiskId parse(String hex) {
         if (hex.length() != 32) {
             throw new IllegalArgumentException("disk ID must be 32 hexadecimal digits: " + hex);

@@ -34,7 +34,11 @@ public record KeyRanges(List<KeyRange> parts) {
         return parts.isEmpty();
     }
 
-    /** The first part. @throws java.util.NoSuchElementException if there is none */
+    /**
+     * The first part.
+     *
+     * @throws java.util.NoSuchElementException if there is none
+     */
     public KeyRange first() {
         return parts.getFirst();
     }

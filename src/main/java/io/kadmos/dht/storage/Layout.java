@@ -199,7 +199,11 @@ final class Layout {
         return new byte[][]{{TRANSACTIONS}, {TRANSACTIONS + 1}};
     }
 
-    /** The key within such an entry. @throws IllegalArgumentException if there is none */
+    /**
+     * The key within such an entry.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     static Key keyOfTransactionRow(byte[] entry) {
         return keyAfter(entry, 1 + Short.BYTES);
     }

@@ -24,7 +24,11 @@ final class AuthorizationHeader {
 
     private AuthorizationHeader() {}
 
-    /** The token of a request. @throws Problem if there is none */
+    /**
+     * The token of a request.
+     *
+     * @throws Problem if there is none
+     */
     static String token(HttpServletRequest request) {
         List<String> headers = Collections.list(request.getHeaders("Authorization"));
         if (headers.isEmpty()) {

@@ -26,7 +26,11 @@ record FreshAccessCheck(AccessGate gate, Routes routes) {
             "/cluster/(drain|recover|damaged|nodes/\\w+/give-up)|/auth/(whoami|session)|/demo(/[\\w-]+){0,3}");
     private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS", "PROPFIND");
 
-    /** Returns when the request's token may be checked. @throws Problem if that is impossible by the deadline */
+    /**
+     * Returns when the request's token may be checked.
+     *
+     * @throws Problem if that is impossible by the deadline
+     */
     void awaitTokens(HttpServletRequest request) {
         if (!gate.tryPass()) {
             if (!TokenAuthorization.isMonitoring(request) && !isLocalRead(request)) {

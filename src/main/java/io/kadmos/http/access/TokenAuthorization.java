@@ -135,7 +135,11 @@ public final class TokenAuthorization {
         }
     }
 
-    /** Checks the permission for a path that is not of a front end. @throws Problem if it is missing */
+    /**
+     * Checks the permission for a path that is not of a front end.
+     *
+     * @throws Problem if it is missing
+     */
     public static void requireAdmin(Principal principal, boolean isExport) {
         if (!principal.has(Permission.ADMIN) && !(isExport && principal.has(Permission.BACKUP))) {
             throw Principal.forbidden(isExport

@@ -18,7 +18,11 @@ final class DamagedKeys {
 
     private DamagedKeys() {}
 
-    /** Parses a body. @throws Problem if it has any other form, or names no key or too many */
+    /**
+     * Parses a body.
+     *
+     * @throws Problem if it has any other form, or names no key or too many
+     */
     static List<Key> parse(JsonMapper json, Bytes body, KeyNames paths) {
         List<Key> keys = new ArrayList<>();
         try {

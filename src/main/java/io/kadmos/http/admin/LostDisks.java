@@ -27,7 +27,11 @@ record LostDisks(Set<Member> members) {
         members = Set.copyOf(members);
     }
 
-    /** Parses a body. @throws Problem if it has any other form */
+    /**
+     * Parses a body.
+     *
+     * @throws Problem if it has any other form
+     */
     static LostDisks parse(JsonMapper json, Bytes body) {
         String text = JsonInput.text(body.array());
         if (text.isBlank()) {

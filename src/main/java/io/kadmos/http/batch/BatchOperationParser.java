@@ -54,7 +54,11 @@ final class BatchOperationParser {
         return parse(LineMembers.read(json, line));
     }
 
-    /** Parses the members of a line, or of an operation of a transaction. @throws Problem if they are malformed */
+    /**
+     * Parses the members of a line, or of an operation of a transaction.
+     *
+     * @throws Problem if they are malformed
+     */
     BatchOperation parse(LineMembers members) {
         Optional<Key> get = members.text("get").map(keys::of);
         Optional<Key> put = members.text("put").map(keys::of);
@@ -70,7 +74,11 @@ final class BatchOperationParser {
         return order;
     }
 
-    /** The key with this name. @throws Problem if there is none */
+    /**
+     * The key with this name.
+     *
+     * @throws Problem if there is none
+     */
     Key key(String name) {
         return keys.of(name);
     }

@@ -90,7 +90,11 @@ final class BatchResultFormat {
         return problems.body(problem.with("line", line), method, proxyPrefix, KeyPath.PREFIX);
     }
 
-    /** The result of a read. @throws Problem if the key does not exist */
+    /**
+     * The result of a read.
+     *
+     * @throws Problem if the key does not exist
+     */
     SequencedMap<String, Object> members(Optional<Value> found) {
         Value value = found.orElseThrow(() -> Outcomes.notFound(Consistency.LINEARIZABLE));
         if (Manifest.isIn(value.body())) {

@@ -39,7 +39,11 @@ final class LineMembers {
 
     private LineMembers() {}
 
-    /** Reads a batch line. @throws Problem if it is malformed */
+    /**
+     * Reads a batch line.
+     *
+     * @throws Problem if it is malformed
+     */
     static LineMembers read(JsonMapper json, InputStream line) {
         try (JsonParser parser = json.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -55,12 +59,20 @@ final class LineMembers {
         }
     }
 
-    /** Reads the operation at whose start a parser is. @throws Problem if a member is malformed */
+    /**
+     * Reads the operation at whose start a parser is.
+     *
+     * @throws Problem if a member is malformed
+     */
     static LineMembers readOperation(JsonParser parser) {
         return readObject(parser, NULLABLE_IN_OPERATIONS);
     }
 
-    /** Reads the condition at whose start a parser is. @throws Problem if a member is malformed or null */
+    /**
+     * Reads the condition at whose start a parser is.
+     *
+     * @throws Problem if a member is malformed or null
+     */
     static LineMembers readCondition(JsonParser parser) {
         return readObject(parser, Set.of());
     }
@@ -125,7 +137,11 @@ final class LineMembers {
         return Optional.ofNullable((Bytes) members.remove(VALUE));
     }
 
-    /** Checks that all members were consumed. @throws Problem that names the unknown members */
+    /**
+     * Checks that all members were consumed.
+     *
+     * @throws Problem that names the unknown members
+     */
     void requireNone() {
         if (!members.isEmpty()) {
             throw bad("unknown fields for this operation: " + names());

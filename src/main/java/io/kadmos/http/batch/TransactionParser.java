@@ -44,7 +44,11 @@ final class TransactionParser {
         this.operations = operations;
     }
 
-    /** Parses a body. @throws Problem if it is malformed or exceeds a limit, which names the operation */
+    /**
+     * Parses a body.
+     *
+     * @throws Problem if it is malformed or exceeds a limit, which names the operation
+     */
     static Transaction parse(JsonMapper json, BatchOperationParser operations, Bytes body) throws IOException {
         TransactionParser read = new TransactionParser(operations);
         try (JsonParser parser = json.createParser(JsonInput.text(body.array()))) {

@@ -39,7 +39,11 @@ final class BodyDigests {
 
     private record Claim(String header, String algorithm, Bytes digest) {}
 
-    /** Parses the headers of a request. @throws Problem if a digest is malformed */
+    /**
+     * Parses the headers of a request.
+     *
+     * @throws Problem if a digest is malformed
+     */
     BodyDigests(HttpServletRequest request) {
         for (String header : Collections.list(request.getHeaders("Content-MD5"))) {
             String text = header.strip();
@@ -95,7 +99,11 @@ final class BodyDigests {
         running.values().forEach(digest -> digest.update(bytes, offset, length));
     }
 
-    /** Call once, after the last byte. @throws Problem if the body does not match a digest */
+    /**
+     * Call once, after the last byte.
+     *
+     * @throws Problem if the body does not match a digest
+     */
     void verify() {
         Map<String, Bytes> computed = new HashMap<>();
         running.forEach((algorithm, digest) -> computed.put(algorithm, Bytes.wrap(digest.digest())));

@@ -30,7 +30,11 @@ public final class BodyRules {
         }
     }
 
-    /** Rejects a body where none is read; an empty body counts as none. @throws Problem if the request has one */
+    /**
+     * Rejects a body where none is read; an empty body counts as none.
+     *
+     * @throws Problem if the request has one
+     */
     public static void refuseBody(HttpServletRequest request) throws IOException {
         if (request.getContentLengthLong() > 0
                 || (request.getHeader("Transfer-Encoding") != null && request.getInputStream().read() >= 0)) {

@@ -38,12 +38,20 @@ public final class EntityTags {
         return '"' + version.text() + '"';
     }
 
-    /** The conditions of a request. @throws Problem if one is malformed: it must not count as absent */
+    /**
+     * The conditions of a request.
+     *
+     * @throws Problem if one is malformed: it must not count as absent
+     */
     public static Conditions conditions(HttpServletRequest request) {
         return conditions("If-Match", list(request, "If-Match"), "If-None-Match", ifNoneMatch(request));
     }
 
-    /** Parses the JSON fields that stand for both headers. @throws Problem if one is malformed */
+    /**
+     * Parses the JSON fields that stand for both headers.
+     *
+     * @throws Problem if one is malformed
+     */
     public static Conditions conditions(Optional<String> ifMatch, Optional<String> ifNoneMatch) {
         return conditions("\"ifMatch\"", ifMatch, "\"ifNoneMatch\"", ifNoneMatch);
     }

@@ -30,7 +30,11 @@ final class ForeignParameters {
 
     private ForeignParameters() {}
 
-    /** Checks a name that the endpoint does not honour. @throws Problem that names the equivalent request */
+    /**
+     * Checks a name that the endpoint does not honour.
+     *
+     * @throws Problem that names the equivalent request
+     */
     static void check(String name, HttpEndpoint endpoint, HttpServletRequest request) {
         Query query = Query.of(request);
         String advice = null;

@@ -16,10 +16,18 @@ public interface FrontEnd {
     /** The value of the Allow header. */
     String methods();
 
-    /** Checks permissions early; the service layer checks them again. @throws Problem also for an unknown method */
+    /**
+     * Checks permissions early; the service layer checks them again.
+     *
+     * @throws Problem also for an unknown method
+     */
     void authorize(Principal principal, HttpServletRequest request);
 
-    /** Writes the response. @throws Problem if the request is invalid or fails */
+    /**
+     * Writes the response.
+     *
+     * @throws Problem if the request is invalid or fails
+     */
     void handle(Exchange exchange) throws IOException;
 
     /** The problem of an unsupported method. */

@@ -22,7 +22,11 @@ public record FrontEndRequests(Function<HttpServletRequest, Principal> principal
     @FunctionalInterface
     public interface Handler {
 
-        /** Handles a request. @throws Problem if it is invalid or fails */
+        /**
+         * Handles a request.
+         *
+         * @throws Problem if it is invalid or fails
+         */
         void handle(Exchange exchange) throws IOException;
     }
 

@@ -191,7 +191,11 @@ public enum HttpEndpoint {
         };
     }
 
-    /** Checks the query of a request. @throws io.kadmos.problem.Problem if the handler would mislead the client */
+    /**
+     * Checks the query of a request.
+     *
+     * @throws io.kadmos.problem.Problem if the handler would mislead the client
+     */
     public void check(HttpServletRequest request) {
         if (request.getQueryString() != null && !rules.isUnchecked()) {
             new QueryCheck(this, Query.of(request)).run(request);

@@ -37,7 +37,11 @@ public record KeyPath(String prefix, KeyNames names) {
         return rawPath.startsWith(WEBDAV_PREFIX) || rawPath.equals(WEBDAV_ROOT);
     }
 
-    /** The key of a path. @throws Problem if the path names none */
+    /**
+     * The key of a path.
+     *
+     * @throws Problem if the path names none
+     */
     public Key parse(String rawPath) {
         if (!rawPath.startsWith(prefix)) {
             throw bad("the path must begin with " + prefix);

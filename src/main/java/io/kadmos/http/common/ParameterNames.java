@@ -15,7 +15,11 @@ final class ParameterNames {
 
     private ParameterNames() {}
 
-    /** Checks one name. @throws Problem if it is almost one of the supported names */
+    /**
+     * Checks one name.
+     *
+     * @throws Problem if it is almost one of the supported names
+     */
     static void refuseNearMiss(String name, Set<String> supported) {
         meant(name, supported).ifPresent(meant -> {
             throw new Problem(Kind.BAD_REQUEST,

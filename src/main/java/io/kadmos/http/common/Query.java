@@ -22,7 +22,11 @@ public record Query(@Nullable String raw) {
         return new Query(request.getQueryString());
     }
 
-    /** The names of all parameters. @throws Problem if one cannot be decoded */
+    /**
+     * The names of all parameters.
+     *
+     * @throws Problem if one cannot be decoded
+     */
     List<String> names() {
         return raw == null
                 ? List.of()
@@ -38,7 +42,11 @@ public record Query(@Nullable String raw) {
         return has(Parameter.LOCK_KEY) && has(Parameter.HOLDER_ID);
     }
 
-    /** The value of a parameter, if it is there. @throws Problem if it is there twice or cannot be decoded */
+    /**
+     * The value of a parameter, if it is there.
+     *
+     * @throws Problem if it is there twice or cannot be decoded
+     */
     public Optional<String> once(Parameter parameter) {
         return once(parameter.text());
     }
@@ -105,7 +113,11 @@ public record Query(@Nullable String raw) {
         return value.isPresent();
     }
 
-    /** The consistency that a read asks for. @throws Problem if it is unknown */
+    /**
+     * The consistency that a read asks for.
+     *
+     * @throws Problem if it is unknown
+     */
     public Consistency consistency() {
         return switch (once("consistency").orElse("linearizable")) {
             case "linearizable" -> Consistency.LINEARIZABLE;
@@ -117,7 +129,11 @@ public record Query(@Nullable String raw) {
         };
     }
 
-    /** The part of a key in a parameter, empty if it is not there. @throws Problem if no key can have it */
+    /**
+     * The part of a key in a parameter, empty if it is not there.
+     *
+     * @throws Problem if no key can have it
+     */
     public String partOfKey(Parameter parameter) {
         String name = parameter.text();
         String text = atMostAKey(parameter);
@@ -127,7 +143,11 @@ public record Query(@Nullable String raw) {
         return text;
     }
 
-    /** The text of a parameter, empty if it is not there. @throws Problem if it is longer than any key */
+    /**
+     * The text of a parameter, empty if it is not there.
+     *
+     * @throws Problem if it is longer than any key
+     */
     public String atMostAKey(Parameter parameter) {
         String name = parameter.text();
         String text = once(name).orElse("");
@@ -137,7 +157,11 @@ public record Query(@Nullable String raw) {
         return text;
     }
 
-    /** The id in a parameter, if it is there. @throws Problem if it is no id, or is there twice */
+    /**
+     * The id in a parameter, if it is there.
+     *
+     * @throws Problem if it is no id, or is there twice
+     */
     public Optional<Id> id(Parameter parameter) {
         String name = parameter.text();
         return once(name).map(text -> {

@@ -14,7 +14,11 @@ record QueryCheck(HttpEndpoint endpoint, Query query) {
     static final String LEASE_ADVICE = "add {\"key\":\"LOCK\",\"lease\":\"LEASE\"} to the list \"if\" of a"
             + " transaction";
 
-    /** Checks all names. @throws Problem for the first one that the endpoint refuses */
+    /**
+     * Checks all names.
+     *
+     * @throws Problem for the first one that the endpoint refuses
+     */
     void run(HttpServletRequest request) {
         for (String name : query.names()) {
             Optional<Parameter> known = Parameter.named(name);

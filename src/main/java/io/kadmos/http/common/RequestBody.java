@@ -33,7 +33,11 @@ public final class RequestBody extends BulkInputStream {
     private @Nullable Problem ifEmpty;
     private boolean hasEnded;
 
-    /** Reads nothing yet. @throws Problem if a digest is malformed */
+    /**
+     * Reads nothing yet.
+     *
+     * @throws Problem if a digest is malformed
+     */
     public RequestBody(HttpServletRequest request) {
         this.request = request;
         this.digests = new BodyDigests(request);

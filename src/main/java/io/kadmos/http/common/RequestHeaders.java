@@ -24,7 +24,11 @@ public final class RequestHeaders {
 
     private RequestHeaders() {}
 
-    /** The options of a write. @throws Problem if a header or the TTL is malformed */
+    /**
+     * The options of a write.
+     *
+     * @throws Problem if a header or the TTL is malformed
+     */
     public static WriteOptions writeOptions(HttpServletRequest request, Optional<String> ttl) {
         Duration timeToLive = ttl.map(TimeToLive::parse).orElse(null);
         return new WriteOptions(conditionsOfMutation(request), idempotencyKey(request), timeToLive);
@@ -46,7 +50,11 @@ public final class RequestHeaders {
         return conditions;
     }
 
-    /** The Idempotency-Key of a request, if it has one. @throws Problem if it has several or a malformed one */
+    /**
+     * The Idempotency-Key of a request, if it has one.
+     *
+     * @throws Problem if it has several or a malformed one
+     */
     public static Optional<String> idempotencyKey(HttpServletRequest request) {
         List<String> given = Collections.list(request.getHeaders("Idempotency-Key"));
         return given.isEmpty()
@@ -60,7 +68,11 @@ public final class RequestHeaders {
         return given.size() == 1 ? Optional.of(given.getFirst()).filter(WriteOptions::isWellFormed) : Optional.empty();
     }
 
-    /** The content type of a request's body. @throws Problem if it is malformed or too long */
+    /**
+     * The content type of a request's body.
+     *
+     * @throws Problem if it is malformed or too long
+     */
     public static String contentType(HttpServletRequest request) {
         List<String> headers = Collections.list(request.getHeaders("Content-Type"));
         if (headers.isEmpty()) {

@@ -27,7 +27,11 @@ public final class SharedPool {
     private final Set<Claim> claims = new HashSet<>();
     private long used;
 
-    /** Takes one of {@code limit} places. @throws Problem from {@code ifFull} */
+    /**
+     * Takes one of {@code limit} places.
+     *
+     * @throws Problem from {@code ifFull}
+     */
     public Claim enter(HttpServletRequest request, int limit, Supplier<Problem> ifFull) {
         Claim claim = claim(request);
         if (!claim.tryAdd(1, limit)) {

@@ -28,7 +28,11 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
         this(value, request, response, now, false);
     }
 
-    /** Writes the status, the headers and the value. @throws Problem if a condition is false */
+    /**
+     * Writes the status, the headers and the value.
+     *
+     * @throws Problem if a condition is false
+     */
     public void write(Conditions conditions, ResponseBody.Downloads downloads) throws IOException {
         boolean modified = isModified(conditions);
         response.setHeader("Date", HttpDate.format(now));
@@ -47,7 +51,11 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
         }
     }
 
-    /** Whether the client needs the bytes. @throws Problem if the request asks for another version only */
+    /**
+     * Whether the client needs the bytes.
+     *
+     * @throws Problem if the request asks for another version only
+     */
     private boolean isModified(Conditions conditions) {
         Optional<Version> version = Optional.of(value.version());
         Instant changed = changed();

@@ -29,7 +29,11 @@ public final class ProxyPrefix {
         return parse(header(request)).orElse("");
     }
 
-    /** The same, for paths that a client acts on. @throws Problem if the header is invalid */
+    /**
+     * The same, for paths that a client acts on.
+     *
+     * @throws Problem if the header is invalid
+     */
     public static String checked(HttpServletRequest request) {
         String header = header(request);
         return parse(header).orElseThrow(() -> Problem.invalid(Kind.BAD_REQUEST, HEADER, header,

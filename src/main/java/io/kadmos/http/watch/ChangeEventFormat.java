@@ -63,7 +63,11 @@ final class ChangeEventFormat {
         return ascii("id: " + id + "\nevent: synced\ndata: {}\n\n");
     }
 
-    /** The event IDs of this node's cluster. @throws Problem if the node has not joined a cluster yet */
+    /**
+     * The event IDs of this node's cluster.
+     *
+     * @throws Problem if the node has not joined a cluster yet
+     */
     ResumeToken ids() {
         ResumeToken known = ids;
         if (known == null) {

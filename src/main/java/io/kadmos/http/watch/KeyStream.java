@@ -83,7 +83,11 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         this.stall = new StallDetector(buffer::receivedPosition, parts.outages(), System::nanoTime);
     }
 
-    /** Subscribes from a parsed event ID, and waits until the subscription is live. @throws Problem if that fails */
+    /**
+     * Subscribes from a parsed event ID, and waits until the subscription is live.
+     *
+     * @throws Problem if that fails
+     */
     void begin(long since, Duration deadline) {
         buffer.begin(parts.follows(), subject.keys(), ids.resume(since));
         buffer.awaitLive(deadline);
@@ -183,7 +187,11 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         }
     }
 
-    /** Checks that no outage stalls the subscription. @throws Problem if one does */
+    /**
+     * Checks that no outage stalls the subscription.
+     *
+     * @throws Problem if one does
+     */
     private void requireProgress() {
         Optional<Outages.Outage> outage = stall.poll().filter(each -> !each.isPartial() || !isOfAnAvailableKey());
         if (outage.isPresent()) {
@@ -258,7 +266,11 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         }
     }
 
-    /** Checks that the readable prefixes are unchanged. @throws Problem if they differ in any way */
+    /**
+     * Checks that the readable prefixes are unchanged.
+     *
+     * @throws Problem if they differ in any way
+     */
     private void requirePermissions() {
         if (!subject.principal().readable().equals(subject.readable())) {
             throw new Problem(Problem.Kind.FORBIDDEN, "the permissions of the token have changed");

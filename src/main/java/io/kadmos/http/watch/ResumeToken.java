@@ -94,7 +94,11 @@ final class ResumeToken {
         return (position & MARKER_MASK) == MARKER && (position & TAG_MASK) != tag;
     }
 
-    /** The position of an event ID. @throws Problem if the text is not an event ID */
+    /**
+     * The position of an event ID.
+     *
+     * @throws Problem if the text is not an event ID
+     */
     static long parse(String text) {
         long position = FORM.matcher(text).matches()
                 ? HexFormat.fromHexDigitsToLong(text, PREFIX_LENGTH, text.length())

@@ -70,7 +70,11 @@ final class SubscriberBuffer implements Subscriber {
         }
     }
 
-    /** Waits until the subscription is live. @throws Problem if it ends or times out first */
+    /**
+     * Waits until the subscription is live.
+     *
+     * @throws Problem if it ends or times out first
+     */
     synchronized void awaitLive(Duration deadline) {
         awaitStart(System.nanoTime() + deadline.toNanos());
         if (end != null) {

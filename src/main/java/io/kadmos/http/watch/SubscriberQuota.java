@@ -38,7 +38,11 @@ public final class SubscriberQuota implements SmartLifecycle {
         void disconnect();
     }
 
-    /** Admits a subscriber, which must later {@link #leave}. @throws Problem if the quota is exhausted */
+    /**
+     * Admits a subscriber, which must later {@link #leave}.
+     *
+     * @throws Problem if the quota is exhausted
+     */
     void enter(Client client) {
         List<Client> displaced = new ArrayList<>();
         synchronized (this) {

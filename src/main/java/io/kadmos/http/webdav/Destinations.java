@@ -27,7 +27,11 @@ public final class Destinations {
 
     private Destinations() {}
 
-    /** The transfer that a request asks for. @throws Problem if a header is missing or invalid */
+    /**
+     * The transfer that a request asks for.
+     *
+     * @throws Problem if a header is missing or invalid
+     */
     public static Transfer of(HttpServletRequest request, KeyPath paths) throws IOException {
         BodyRules.refuseBody(request);
         refuseIfHeader(request);

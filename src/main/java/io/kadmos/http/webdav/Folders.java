@@ -112,7 +112,11 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
         return depth;
     }
 
-    /** Responds with 200 if a folder exists. @throws Problem if it does not */
+    /**
+     * Responds with 200 if a folder exists.
+     *
+     * @throws Problem if it does not
+     */
     void head(Exchange exchange, String folder) throws IOException {
         requireFolder(addressable(folder), exchange.requester());
         EntityTags.refuseConditions(exchange.request());

@@ -32,7 +32,11 @@ record PropertyRequest(List<QName> names, boolean withValues) {
     /** The response repeats the names for each key. */
     private static final int MAX_NAME_CHARACTERS = 8192;
 
-    /** Parses a body; an empty one requests all properties. @throws Problem if it is invalid */
+    /**
+     * Parses a body; an empty one requests all properties.
+     *
+     * @throws Problem if it is invalid
+     */
     static PropertyRequest parse(Bytes body) {
         if (body.length() == 0) {
             return ALL;
@@ -51,7 +55,11 @@ record PropertyRequest(List<QName> names, boolean withValues) {
                 + " DAV: that contains allprop, propname or prop");
     }
 
-    /** The properties that a PROPPATCH sets or removes. @throws Problem if the body is invalid */
+    /**
+     * The properties that a PROPPATCH sets or removes.
+     *
+     * @throws Problem if the body is invalid
+     */
     static PropertyRequest parseUpdate(Bytes body) {
         Element root = read(body);
         List<Element> changed = children(root).stream().flatMap(action -> children(action).stream())

@@ -8,7 +8,11 @@ public record SeedAddress(String host, int port) {
 
     private static final Pattern SYNTAX = Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([^\\s:/\\[\\]]+)):([0-9]{1,5})");
 
-    /** Parses {@code host:port} or {@code [IPv6]:port}. @throws IllegalArgumentException if the text is neither */
+    /**
+     * Parses {@code host:port} or {@code [IPv6]:port}.
+     *
+     * @throws IllegalArgumentException if the text is neither
+     */
     public static SeedAddress parse(String text) {
         Matcher matcher = SYNTAX.matcher(text.strip());
         if (!matcher.matches()) {

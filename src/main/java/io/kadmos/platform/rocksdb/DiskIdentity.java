@@ -43,7 +43,11 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk, int format
             + " be the same disk twice.";
     private static final List<String> FIELDS = List.of("format", "cluster", "node", "disk", "crc32c");
 
-    /** Parses what {@link #text()} writes. @throws IllegalArgumentException with the reason */
+    /**
+     * Parses what {@link #text()} writes.
+     *
+     * @throws IllegalArgumentException with the reason
+     */
     static DiskIdentity parse(String text) {
         List<String> lines = Arrays.asList(text.split("\n", -1));
         String format = lines.size() < 2 ? "" : field(lines, 0);

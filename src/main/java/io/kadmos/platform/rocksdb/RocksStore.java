@@ -146,7 +146,11 @@ final class RocksStore implements AutoCloseable {
         LOG.error("starting without acknowledged writes because {} exists: {}", consent, loss);
     }
 
-    /** Opens the database, which is created if there is none. @throws StorageException if it cannot be trusted */
+    /**
+     * Opens the database, which is created if there is none.
+     *
+     * @throws StorageException if it cannot be trusted
+     */
     static RocksStore open(Path path, boolean sync, long cacheBytes) {
         RocksDB.loadLibrary();
         try {

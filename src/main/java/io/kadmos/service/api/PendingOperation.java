@@ -27,7 +27,11 @@ public final class PendingOperation<T> implements AutoCloseable {
         return running.handle((_, _) -> true); // dependents must not keep the value in memory
     }
 
-    /** Waits for the result, at most for the deadline. @throws Problem if the operation failed */
+    /**
+     * Waits for the result, at most for the deadline.
+     *
+     * @throws Problem if the operation failed
+     */
     public T await() {
         return result.get();
     }
@@ -52,7 +56,11 @@ public final class PendingOperation<T> implements AutoCloseable {
         });
     }
 
-    /** The result of a future whose steps all have timeouts. @throws Problem if it has failed with one */
+    /**
+     * The result of a future whose steps all have timeouts.
+     *
+     * @throws Problem if it has failed with one
+     */
     public static <T> T join(CompletableFuture<T> result) {
         try {
             return result.join();

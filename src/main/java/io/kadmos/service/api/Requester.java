@@ -64,7 +64,11 @@ public record Requester(Principal principal, @Nullable RequestTrace trace, Runna
         }, isBulk, activity, isAbandoned, queueing);
     }
 
-    /** Runs before each write. @throws Problem if the client has lost its permission, or may have given up */
+    /**
+     * Runs before each write.
+     *
+     * @throws Problem if the client has lost its permission, or may have given up
+     */
     public void requireMayWrite() {
         permission().run();
         if (isAbandoned.getAsBoolean()) {

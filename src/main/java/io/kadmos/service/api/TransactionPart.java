@@ -15,7 +15,11 @@ public record TransactionPart(String list, int index) {
         return new TransactionPart(isThen ? "then" : "else", index);
     }
 
-    /** Runs a check of this part. @throws Problem that names the part */
+    /**
+     * Runs a check of this part.
+     *
+     * @throws Problem that names the part
+     */
     public <T> T check(Check<T> check) throws IOException {
         try {
             return check.run();

@@ -66,7 +66,11 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
         return new WriteOptions(conditions, idempotencyKey, timeToLive, movedFrom, keepsExpiry, required);
     }
 
-    /** The conditions of a commit that starts now. @throws Problem if the last write cannot be read */
+    /**
+     * The conditions of a commit that starts now.
+     *
+     * @throws Problem if the last write cannot be read
+     */
     public Conditions resolveConditions() {
         return lastWrite == null || conditions.equals(Conditions.NEVER)
                 ? conditions
@@ -80,7 +84,11 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
                 : conditions, idempotencyKey, null, movedFrom, true, lastWrite);
     }
 
-    /** The options of a put, with its {@code ttl} as the client wrote it. @throws Problem if that is malformed */
+    /**
+     * The options of a put, with its {@code ttl} as the client wrote it.
+     *
+     * @throws Problem if that is malformed
+     */
     public WriteOptions withTtlOfPut(Optional<String> ttl) {
         return ttl.filter(TimeToLive.KEEP::equals).isPresent()
                 ? keepingExpiry()
@@ -93,7 +101,11 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
                 && idempotencyKey.chars().allMatch(c -> c > ' ' && c < 0x7f);
     }
 
-    /** Validates and returns an Idempotency-Key. @throws Problem if it is malformed */
+    /**
+     * Validates and returns an Idempotency-Key.
+     *
+     * @throws Problem if it is malformed
+     */
     public static String checked(String idempotencyKey) {
         if (!isWellFormed(idempotencyKey)) {
             throw new Problem(Kind.BAD_REQUEST,

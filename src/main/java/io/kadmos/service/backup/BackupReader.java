@@ -41,7 +41,11 @@ public final class BackupReader {
         this.format = format;
     }
 
-    /** The next line, null at the end. @throws Problem that names the line if it is malformed or out of place */
+    /**
+     * The next line, null at the end.
+     *
+     * @throws Problem that names the line if it is malformed or out of place
+     */
     public @Nullable BackupLine next() {
         try {
             Json members = lines.next(BackupFormat::read);

@@ -17,7 +17,11 @@ public final class BackupStructure {
     /** The number of bytes that the current large value still lacks. */
     private long lacking;
 
-    /** Takes the next line, or null at the end of the file. @throws Problem if it is out of place */
+    /**
+     * Takes the next line, or null at the end of the file.
+     *
+     * @throws Problem if it is out of place
+     */
     public void accept(@Nullable Json line) {
         if (!hasBegun) {
             require(line != null && BackupFormat.version(line) == 1, "a backup must begin with its header");

@@ -33,7 +33,11 @@ final class ChunkLines extends BulkInputStream {
         return isMalformed;
     }
 
-    /** Skips the remaining lines of the value. @throws Problem if one is malformed */
+    /**
+     * Skips the remaining lines of the value.
+     *
+     * @throws Problem if one is malformed
+     */
     void skipRest() {
         while (unread > 0 && !isAborted) {
             nextChunk();

@@ -61,10 +61,18 @@ final class Export {
     /** What the export reads. Callable from many threads. */
     interface Source {
 
-        /** The keys of a slot after a key, or from the start. @throws Problem if they cannot be listed */
+        /**
+         * The keys of a slot after a key, or from the start.
+         *
+         * @throws Problem if they cannot be listed
+         */
         KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException;
 
-        /** The value of a key, if it has one. @throws Problem if it cannot be read */
+        /**
+         * The value of a key, if it has one.
+         *
+         * @throws Problem if it cannot be read
+         */
         Optional<Value> get(Key key) throws InterruptedException;
 
         /** Whether everything that was read so far belongs to one snapshot. Once false, it stays false. */
@@ -75,11 +83,19 @@ final class Export {
         /** Whether a value belongs in the backup. */
         boolean includes(Key key, Value value);
 
-        /** Passes the chunks of a large value to a sink. @throws Problem if one cannot be read */
+        /**
+         * Passes the chunks of a large value to a sink.
+         *
+         * @throws Problem if one cannot be read
+         */
         void download(Manifest manifest, ValueSink sink) throws IOException;
     }
 
-    /** Writes the whole backup and returns the number of keys. @throws Problem of an operation that failed */
+    /**
+     * Writes the whole backup and returns the number of keys.
+     *
+     * @throws Problem of an operation that failed
+     */
     long write(Header header, int slots, boolean reportsConsistency) throws IOException {
         out.write(format.header(header));
         try (Pipeline<Found> values = new Pipeline<>(most * SMALL_READS, this::write);

@@ -41,18 +41,30 @@ final class Pipeline<T> implements AutoCloseable {
         void take(T result) throws IOException;
     }
 
-    /** Starts a task of weight 1. @throws Problem of an earlier task */
+    /**
+     * Starts a task of weight 1.
+     *
+     * @throws Problem of an earlier task
+     */
     void add(Callable<T> task) throws IOException {
         add(1, task);
     }
 
-    /** Starts a task. @throws Problem of an earlier task */
+    /**
+     * Starts a task.
+     *
+     * @throws Problem of an earlier task
+     */
     void add(int weight, Callable<T> task) throws IOException {
         reserve(weight);
         inFlight.add(new Running<>(threads.submit(task), weight));
     }
 
-    /** Queues a result of weight 1 that needs no task. @throws Problem of an earlier task */
+    /**
+     * Queues a result of weight 1 that needs no task.
+     *
+     * @throws Problem of an earlier task
+     */
     void addResult(T result) throws IOException {
         reserve(1);
         inFlight.add(new Running<>(CompletableFuture.completedFuture(result), 1));
@@ -65,7 +77,11 @@ final class Pipeline<T> implements AutoCloseable {
         freeWeight -= weight;
     }
 
-    /** Waits for all tasks. @throws Problem of one of them */
+    /**
+     * Waits for all tasks.
+     *
+     * @throws Problem of one of them
+     */
     void finish() throws IOException {
         while (!inFlight.isEmpty()) {
             takeOldest();

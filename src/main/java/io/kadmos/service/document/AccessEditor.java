@@ -173,7 +173,11 @@ public final class AccessEditor {
                 : String.join(",", token.identities()) + (token.subject() == null ? "" : " (" + token.subject() + ")");
     }
 
-    /** Runs the parser of a file on a request's body. @throws Problem with the line and the cause */
+    /**
+     * Runs the parser of a file on a request's body.
+     *
+     * @throws Problem with the line and the cause
+     */
     static <T> T parse(Supplier<T> parser) {
         try {
             return parser.get();

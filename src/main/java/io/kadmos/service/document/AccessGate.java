@@ -41,7 +41,11 @@ public final class AccessGate {
         return isFresh && inForce.isReadable();
     }
 
-    /** Waits for a fresh copy, even if the node admits no more operations on keys. @throws Problem without one */
+    /**
+     * Waits for a fresh copy, even if the node admits no more operations on keys.
+     *
+     * @throws Problem without one
+     */
     public void pass() {
         pass(calls.await(access.awaitFresh(calls.of(Requester.NODE))));
     }

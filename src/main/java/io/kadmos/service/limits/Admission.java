@@ -53,7 +53,11 @@ public final class Admission implements MemoryBudget {
         this.bodies = new WaitQueue(Math.clamp(maxBytes / SHARE_OF_WAITING / SMALL_BYTES, 1, max), stall);
     }
 
-    /** Admits a request, which must call {@link #leave} at its end. @throws Problem if the bound is reached */
+    /**
+     * Admits a request, which must call {@link #leave} at its end.
+     *
+     * @throws Problem if the bound is reached
+     */
     public void enter() {
         if (inFlight.incrementAndGet() > max) {
             inFlight.decrementAndGet();

@@ -45,7 +45,11 @@ public final class CacheShare {
         }
     }
 
-    /** Waits until a body of a cache may be read. The length is -1 if unknown. @throws Problem after a timeout */
+    /**
+     * Waits until a body of a cache may be read. The length is -1 if unknown.
+     *
+     * @throws Problem after a timeout
+     */
     public Reserved<Boolean> admitBody(long length) {
         long buffered = length < 0 ? Body.MAX_VALUE_BYTES : length;
         return buffered <= Admission.SMALL_BYTES || buffered > Body.MAX_VALUE_BYTES
@@ -53,7 +57,11 @@ public final class CacheShare {
                 : bodies.acquire((int) buffered);
     }
 
-    /** Waits until an upload or download may start. @throws Problem after a timeout */
+    /**
+     * Waits until an upload or download may start.
+     *
+     * @throws Problem after a timeout
+     */
     public Reserved<Boolean> admitStream() {
         return streams.acquire(1);
     }

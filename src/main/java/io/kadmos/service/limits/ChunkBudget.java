@@ -64,7 +64,11 @@ public final class ChunkBudget {
         return maxChunks - shared.availablePermits();
     }
 
-    /** Waits for the memory of one chunk. @throws Problem if none becomes available */
+    /**
+     * Waits for the memory of one chunk.
+     *
+     * @throws Problem if none becomes available
+     */
     public <T> Window<T> admit(String client, boolean isDownload) {
         Window<T> window = new Window<>(client);
         boolean isFirst = streamsByClient.merge(client, 1, Integer::sum) == 1;

@@ -32,7 +32,11 @@ public final class IncomingBody extends BulkInputStream {
     private long received;
     private int reserved;
 
-    /** The announced length is -1 if unknown. Reads nothing yet. @throws Problem if that length is too large */
+    /**
+     * The announced length is -1 if unknown. Reads nothing yet.
+     *
+     * @throws Problem if that length is too large
+     */
     public IncomingBody(InputStream source, long announced, long maxBytes, Supplier<Problem> tooLarge,
             Admission budget) {
         if (announced > maxBytes) {

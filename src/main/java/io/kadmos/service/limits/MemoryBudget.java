@@ -12,14 +12,22 @@ public interface MemoryBudget {
     /** Releases reserved bytes. */
     void release(int fewer);
 
-    /** Reserves bytes. @throws io.kadmos.problem.Problem if the budget is exhausted */
+    /**
+     * Reserves bytes.
+     *
+     * @throws io.kadmos.problem.Problem if the budget is exhausted
+     */
     default void reserve(int more) {
         if (!tryReserve(more)) {
             throw Outcomes.notApplied(Reason.NO_MEMORY);
         }
     }
 
-    /** Reserves the bytes of a value until the result is closed. @throws Problem if the budget is exhausted */
+    /**
+     * Reserves the bytes of a value until the result is closed.
+     *
+     * @throws Problem if the budget is exhausted
+     */
     default <T> Reserved<T> hold(T value, int bytes) {
         reserve(bytes);
         return new Reserved<>(value, () -> release(bytes));

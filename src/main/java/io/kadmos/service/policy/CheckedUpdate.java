@@ -15,7 +15,11 @@ record CheckedUpdate(Mutation.Function update, Check check) implements Mutation.
     @FunctionalInterface
     interface Check {
 
-        /** Returns the result to store. @throws Problem to refuse the update */
+        /**
+         * Returns the result to store.
+         *
+         * @throws Problem to refuse the update
+         */
         Mutation.Next.Value apply(@Nullable Body present, Mutation.Next.Value next);
     }
 

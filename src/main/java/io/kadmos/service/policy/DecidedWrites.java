@@ -16,7 +16,11 @@ final class DecidedWrites {
 
     private DecidedWrites() {}
 
-    /** Decides a put before it is sent. @throws io.kadmos.problem.Problem if it is refused */
+    /**
+     * Decides a put before it is sent.
+     *
+     * @throws io.kadmos.problem.Problem if it is refused
+     */
     static ClientWrite put(WriteRules rules, ClientWrite write, @Nullable Present present) {
         Store store = rules.decideStore(requestedMarks(write), present);
         return write.with(write.options().with(store.expiry())).with(switch (write.change()) {

@@ -83,7 +83,11 @@ final class HistoryTrim {
         this.history = Objects.requireNonNull(policy.history());
     }
 
-    /** Shrinks the history if it is too large. @throws Problem if a listing or a delete fails */
+    /**
+     * Shrinks the history if it is too large.
+     *
+     * @throws Problem if a listing or a delete fails
+     */
     Result run() {
         measure();
         long excess = totalBytes > history.maxBytes() ? totalBytes - (long) (TARGET * (double) history.maxBytes()) : 0;

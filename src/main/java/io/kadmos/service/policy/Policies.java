@@ -22,7 +22,11 @@ public record Policies(List<Policy> all) {
         all = all.stream().sorted(Comparator.comparing(Policy::prefix)).toList();
     }
 
-    /** Reads the text of a policies file. @throws IllegalArgumentException with the line and the cause */
+    /**
+     * Reads the text of a policies file.
+     *
+     * @throws IllegalArgumentException with the line and the cause
+     */
     public static Policies parse(String yaml) {
         return PoliciesFormat.parse(yaml);
     }

@@ -115,7 +115,11 @@ public final class PolicyEnforcer {
         return reads.computeIfAbsent(cache.prefix(), _ -> new CacheReads(new LongAdder(), new LongAdder()));
     }
 
-    /** Applies a write once. @throws Problem if a policy forbids it */
+    /**
+     * Applies a write once.
+     *
+     * @throws Problem if a policy forbids it
+     */
     public WriteOutcome write(ClientWrite write) throws IOException {
         Policy policy = policies.of(write.key());
         return countingRejections(policy, () -> enforce(policy, whileInForce(policy, write)));
@@ -291,7 +295,11 @@ public final class PolicyEnforcer {
         return policy != null && policy.isCache() ? policy : null;
     }
 
-    /** Checks a key that a copy or move would remove in passing. @throws Problem if it is write-once */
+    /**
+     * Checks a key that a copy or move would remove in passing.
+     *
+     * @throws Problem if it is write-once
+     */
     public void requireReplaceable(Key key) {
         Policy policy = policies.of(key);
         if (policy != null && policy.isWriteOnce(key)) {

@@ -74,7 +74,11 @@ final class Quotas {
         }
     }
 
-    /** Claims the growth of a prefix, and returns the action that ends the claim. @throws Problem if it does not fit */
+    /**
+     * Claims the growth of a prefix, and returns the action that ends the claim.
+     *
+     * @throws Problem if it does not fit
+     */
     Runnable claim(Policy policy, long growth) {
         Claim claim = new Claim(policy, policy.quotaBytes());
         if (growth > 0) {
@@ -151,7 +155,11 @@ final class Quotas {
             this.all = claims.computeIfAbsent(policy.prefix(), _ -> new Claims());
         }
 
-        /** Checks the growth so far, and claims it if the value is complete. @throws Problem if it does not fit */
+        /**
+         * Checks the growth so far, and claims it if the value is complete.
+         *
+         * @throws Problem if it does not fit
+         */
         void check(Growth growth, boolean isComplete) {
             long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
             for (boolean hasWaited = false; claimed == 0; hasWaited = true) {
@@ -166,7 +174,11 @@ final class Quotas {
             }
         }
 
-        /** Returns false after another claim has ended. @throws Problem at the deadline */
+        /**
+         * Returns false after another claim has ended.
+         *
+         * @throws Problem at the deadline
+         */
         private boolean tryClaim(long bytes, long free, long ended, long deadlineNanos) {
             try {
                 if (all.tryBegin(bytes, free, ended, deadlineNanos)) {

@@ -80,7 +80,11 @@ public final class TransactionReview implements AutoCloseable {
         }
     }
 
-    /** Returns the steps to commit. @throws Problem that names the step which a policy refuses */
+    /**
+     * Returns the steps to commit.
+     *
+     * @throws Problem that names the step which a policy refuses
+     */
     public List<Step> review(Review.Draft draft) throws IOException {
         close(); // an earlier attempt was aborted
         Policies policies = enforcer.policies();

@@ -78,18 +78,30 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         return outcome.getFirst();
     }
 
-    /** Checks a key that is about to get a value. @throws Problem if the key of its copy would be too long */
+    /**
+     * Checks a key that is about to get a value.
+     *
+     * @throws Problem if the key of its copy would be too long
+     */
     void requireShortKey(Policy policy, Key key) {
         requireShortKey(folder(policy, key), key);
     }
 
-    /** The key under which a version is kept. @throws Problem if that would be too long */
+    /**
+     * The key under which a version is kept.
+     *
+     * @throws Problem if that would be too long
+     */
     Key keyOfCopy(Policy policy, Key key, Version version) {
         requireShortKey(folder(policy, key), key);
         return Key.of(folder(policy, key) + name(version));
     }
 
-    /** Copies the value of a key that a transaction holds. It must not be large. @throws Problem if that fails */
+    /**
+     * Copies the value of a key that a transaction holds. It must not be large.
+     *
+     * @throws Problem if that fails
+     */
     void save(Policy policy, Requester requester, Key key) {
         try (Steps steps = new Steps(policy,
                 new ClientWrite(requester, key, ClientWrite.Kind.PUT, WriteOptions.NONE, new ClientWrite.Delete()));

@@ -129,7 +129,11 @@ record WriteRules(@Nullable Policy policy, Key key, Intent intent, @Nullable Dur
         };
     }
 
-    /** Checks what does not depend on the present value. @throws Problem if the write is refused */
+    /**
+     * Checks what does not depend on the present value.
+     *
+     * @throws Problem if the write is refused
+     */
     void requireAllowed() {
         Problem refusal = refusalOfAnyValue();
         if (refusal != null) {
@@ -171,7 +175,11 @@ record WriteRules(@Nullable Policy policy, Key key, Intent intent, @Nullable Dur
         };
     }
 
-    /** Like {@link #decide}, unless the write meets a write-once value. @throws Problem if the write is refused */
+    /**
+     * Like {@link #decide}, unless the write meets a write-once value.
+     *
+     * @throws Problem if the write is refused
+     */
     Store decideStore(Marks requested, @Nullable Present present) {
         return switch (decide(requested, present)) {
             case Store store -> store;

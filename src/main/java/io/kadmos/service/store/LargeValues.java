@@ -89,7 +89,11 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
         }
     }
 
-    /** Checks this node's share of a value. @throws Problem if it would not fit on the disk even without garbage */
+    /**
+     * Checks this node's share of a value.
+     *
+     * @throws Problem if it would not fit on the disk even without garbage
+     */
     public void requireSpace(long length) {
         if (length > Math.max(0, freeDiskBytes.getAsLong())) {
             NodeStatus status = calls.await(node.status());

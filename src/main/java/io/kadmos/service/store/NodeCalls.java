@@ -52,7 +52,11 @@ public final class NodeCalls implements AutoCloseable {
         return requester.isBulk() ? call.inBulk() : call;
     }
 
-    /** Counts an operation as an in-flight request while the node works on it. @throws Problem at the limit */
+    /**
+     * Counts an operation as an in-flight request while the node works on it.
+     *
+     * @throws Problem at the limit
+     */
     public <T> CompletableFuture<T> admitted(Supplier<CompletableFuture<T>> operation) {
         admission.enter();
         return operation.get().whenComplete((_, _) -> admission.leave());

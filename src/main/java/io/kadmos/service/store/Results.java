@@ -21,7 +21,11 @@ import io.kadmos.service.value.ValueUpdate;
 /** Unwraps successful outcomes, and throws a {@link Problem} for failures. Thread-safe. */
 public record Results(int maxValueBytes) {
 
-    /** The value that was read, if the key exists. @throws Problem if the read failed */
+    /**
+     * The value that was read, if the key exists.
+     *
+     * @throws Problem if the read failed
+     */
     public static Optional<Read.Value> read(ReadOutcome outcome) {
         return switch (outcome) {
             case Read(var value) -> value;

@@ -17,7 +17,11 @@ public record RetryPolicy(Duration timeout) {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    /** Returns the first successful result. @throws Problem if the failure is permanent or the timeout has passed */
+    /**
+     * Returns the first successful result.
+     *
+     * @throws Problem if the failure is permanent or the timeout has passed
+     */
     public <T> T retry(Supplier<T> attempt) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {

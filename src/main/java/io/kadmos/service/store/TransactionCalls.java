@@ -32,7 +32,11 @@ public record TransactionCalls(Node node, NodeCalls calls) {
     @FunctionalInterface
     public interface Reviewer {
 
-        /** Returns the steps to commit. @throws Problem to apply nothing */
+        /**
+         * Returns the steps to commit.
+         *
+         * @throws Problem to apply nothing
+         */
         List<Step> review(Review.Draft draft) throws IOException;
     }
 
@@ -46,7 +50,11 @@ public record TransactionCalls(Node node, NodeCalls calls) {
 
     private record Ended() implements Message {}
 
-    /** Checks that the cluster accepts transactions. @throws Problem that names what is missing */
+    /**
+     * Checks that the cluster accepts transactions.
+     *
+     * @throws Problem that names what is missing
+     */
     public void requireOn() {
         if (node.isOn(Feature.TRANSACTIONS)) {
             return;

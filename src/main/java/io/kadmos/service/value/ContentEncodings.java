@@ -18,7 +18,11 @@ public final class ContentEncodings {
 
     private ContentEncodings() {}
 
-    /** Validates and returns an encoding. @throws Problem if it is malformed or too long */
+    /**
+     * Validates and returns an encoding.
+     *
+     * @throws Problem if it is malformed or too long
+     */
     public static String checked(String encoding) {
         if (!isValid(encoding)) {
             throw new Problem(Kind.BAD_REQUEST, "Content-Encoding must be a comma-separated list of codings, such as"

@@ -22,7 +22,11 @@ public final class ContentTypes {
 
     private ContentTypes() {}
 
-    /** The media type that a client sent, without {@link Marks}. @throws Problem if it is malformed or too long */
+    /**
+     * The media type that a client sent, without {@link Marks}.
+     *
+     * @throws Problem if it is malformed or too long
+     */
     public static String checked(String type) {
         if (!isValid(type)) {
             throw new Problem(Kind.BAD_REQUEST, "Content-Type must be one media type of at most "

@@ -35,7 +35,11 @@ public final class JsonInput {
 
     private JsonInput() {}
 
-    /** The text of a body, without a byte order mark. @throws Problem with the position of an invalid byte */
+    /**
+     * The text of a body, without a byte order mark.
+     *
+     * @throws Problem with the position of an invalid byte
+     */
     public static String text(byte[] body) {
         Charset charset = charset(body);
         CharBuffer decoded = CharBuffer.allocate(body.length);
@@ -61,7 +65,11 @@ public final class JsonInput {
         return "invalid JSON" + (at == null ? "" : " at column " + (at.getByteOffset() + 1)) + ": " + cause(error);
     }
 
-    /** A body as UTF-8 without a byte order mark. Waits for the first bytes. @throws Problem if it is compressed */
+    /**
+     * A body as UTF-8 without a byte order mark. Waits for the first bytes.
+     *
+     * @throws Problem if it is compressed
+     */
     static InputStream utf8(InputStream body) throws IOException {
         byte[] first = body.readNBytes(UTF_8_MARK_BYTES);
         Charset charset = charset(first);

@@ -19,7 +19,11 @@ public record Lease(String text) {
         this(HexFormat.of().toHexDigits(bits));
     }
 
-    /** Parses a query parameter or a field. @throws Problem if it is not a lease */
+    /**
+     * Parses a query parameter or a field.
+     *
+     * @throws Problem if it is not a lease
+     */
     public static Lease parse(String parameter, String text) {
         if (!isWellFormed(text)) {
             throw Problem.invalid(Kind.BAD_REQUEST, parameter, text, "the Kadmos-Lease header of the response to"

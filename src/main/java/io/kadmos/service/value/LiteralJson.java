@@ -49,7 +49,11 @@ public final class LiteralJson {
 
     private LiteralJson() {}
 
-    /** Parses a request body. @throws Problem with the cause and position if it is not one JSON value */
+    /**
+     * Parses a request body.
+     *
+     * @throws Problem with the cause and position if it is not one JSON value
+     */
     public static JsonNode read(Bytes body) {
         try (JsonParser parser = JSON.createParser(JsonInput.text(body.array()))) {
             begin(parser);

@@ -30,7 +30,11 @@ public record MergePatch(JsonNode patch, int maxValueBytes) implements ValueUpda
             + " levels deep, without duplicate"
             + " members";
 
-    /** Parses a patch. @throws Problem if it is too large or not JSON */
+    /**
+     * Parses a patch.
+     *
+     * @throws Problem if it is too large or not JSON
+     */
     public static MergePatch parse(Bytes body, int maxValueBytes) {
         if (body.length() > MAX_BYTES) {
             throw new Problem(Kind.VALUE_TOO_LARGE, "a patch must be at most " + MAX_BYTES + " bytes")

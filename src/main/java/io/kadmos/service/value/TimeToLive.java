@@ -18,7 +18,11 @@ public final class TimeToLive {
 
     private TimeToLive() {}
 
-    /** Parses a TTL. @throws Problem if it is malformed or out of range */
+    /**
+     * Parses a TTL.
+     *
+     * @throws Problem if it is malformed or out of range
+     */
     public static Duration parse(String text) {
         if (text.equals(KEEP)) {
             throw Problem.invalid(Kind.BAD_TTL, "ttl", text, "a duration here, because only a put can keep the expiry"

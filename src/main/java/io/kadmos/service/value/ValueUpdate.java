@@ -27,7 +27,11 @@ public sealed interface ValueUpdate extends Function
 
         private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,19}");
 
-        /** Parses the parameter {@code add}. @throws Problem if it is no such number */
+        /**
+         * Parses the parameter {@code add}.
+         *
+         * @throws Problem if it is no such number
+         */
         public static Add parse(String text) {
             try {
                 return new Add(number(text));

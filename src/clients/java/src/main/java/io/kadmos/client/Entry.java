@@ -47,7 +47,11 @@ public final class Entry {
         return new Entry(key, null, fields, failure.reason());
     }
 
-    /** Reads a key. @throws ClientFailure if its value is too large */
+    /**
+     * Reads a key.
+     *
+     * @throws ClientFailure if its value is too large
+     */
     static Optional<Entry> read(Nodes nodes, String key) {
         return readOmittingLarge(nodes, key).map(Entry::requireValue);
     }

@@ -99,7 +99,11 @@ final class Attempt {
         return retryWindow;
     }
 
-    /** How long to wait before the next call. @throws IOException if a time limit has passed */
+    /**
+     * How long to wait before the next call.
+     *
+     * @throws IOException if a time limit has passed
+     */
     long nextWaitNanos(BooleanSupplier isClosed) throws IOException {
         if (isClosed.getAsBoolean()) {
             throw ClientFailure.closed();

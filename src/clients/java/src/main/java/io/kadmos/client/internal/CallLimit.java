@@ -29,7 +29,11 @@ final class CallLimit {
         }
     }
 
-    /** The deadline for the next request of this thread. @throws ClientFailure if it has passed */
+    /**
+     * The deadline for the next request of this thread.
+     *
+     * @throws ClientFailure if it has passed
+     */
     Deadline deadline() {
         Deadline deadline = time == null ? null : current.get();
         if (deadline != null && deadline.hasPassed()) {

@@ -108,7 +108,11 @@ public final class Exchanges {
         }
     }
 
-    /** Sleeps, but no longer than the client is open. @throws ClientFailure if it is closed, or at an interrupt */
+    /**
+     * Sleeps, but no longer than the client is open.
+     *
+     * @throws ClientFailure if it is closed, or at an interrupt
+     */
     void pause(Duration duration) {
         try {
             if (closed.await(duration.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -168,7 +172,11 @@ public final class Exchanges {
                 mayRequireTls ? unlessTlsIsRequired(url, content) : content, names, attempt);
     }
 
-    /** Reads the body of a 400, and returns it. @throws ClientFailure if a TLS port has rejected plain HTTP with it */
+    /**
+     * Reads the body of a 400, and returns it.
+     *
+     * @throws ClientFailure if a TLS port has rejected plain HTTP with it
+     */
     private static InputStream unlessTlsIsRequired(String url, InputStream body) throws IOException {
         try (body) {
             byte[] text = body.readNBytes(MAX_ERROR_PAGE_BYTES);

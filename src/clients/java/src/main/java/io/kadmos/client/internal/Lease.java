@@ -89,7 +89,11 @@ public final class Lease {
         return grant.id();
     }
 
-    /** The condition of a transaction that this lease lasts. @throws ClientFailure 412 unless the lock is held */
+    /**
+     * The condition of a transaction that this lease lasts.
+     *
+     * @throws ClientFailure 412 unless the lock is held
+     */
     public Json condition() {
         if (!isHeld()) {
             throw notHeld(412);

@@ -107,7 +107,11 @@ public final class Nodes {
         return exchanges.isClosed();
     }
 
-    /** Checks for a cancellation. @throws ClientFailure if the client is closed or this thread is interrupted */
+    /**
+     * Checks for a cancellation.
+     *
+     * @throws ClientFailure if the client is closed or this thread is interrupted
+     */
     public void requireActive() {
         if (exchanges.isCancelled()) {
             throw isClosed() ? ClientFailure.closed() : ClientFailure.interrupted();
@@ -216,7 +220,11 @@ public final class Nodes {
         }
     }
 
-    /** Sleeps. @throws ClientFailure if the thread is interrupted */
+    /**
+     * Sleeps.
+     *
+     * @throws ClientFailure if the thread is interrupted
+     */
     public static void pause(Duration duration) {
         try {
             TimeUnit.NANOSECONDS.sleep(duration.toNanos());
@@ -361,7 +369,11 @@ public final class Nodes {
             return request.deadline().orEarlier(window == null ? limit : limit.orEarlier(window));
         }
 
-        /** Selects the next node, and pauses after each round. @throws ClientFailure if no retry is left */
+        /**
+         * Selects the next node, and pauses after each round.
+         *
+         * @throws ClientFailure if no retry is left
+         */
         private void prepareRetry(Request request, IOException failure) {
             if (limit.hasPassed()) { // the time of a call may suffice without a short attempt
                 firstAttempts.suspend();

@@ -80,7 +80,11 @@ public final class Request {
         return requireUnicode(text).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns a text. @throws ClientFailure if half of a character would become a question mark in UTF-8 */
+    /**
+     * Returns a text.
+     *
+     * @throws ClientFailure if half of a character would become a question mark in UTF-8
+     */
     public static String requireUnicode(String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             throw ClientFailure.invalid("keys and text values must be valid Unicode");

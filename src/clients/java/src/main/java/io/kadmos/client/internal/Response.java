@@ -97,7 +97,11 @@ public final class Response implements Closeable {
         return status == 404 && problemType().equals("/problems/not-found");
     }
 
-    /** Some proxies report a missing backend with 404 or 500. @throws Unavailable for such a response */
+    /**
+     * Some proxies report a missing backend with 404 or 500.
+     *
+     * @throws Unavailable for such a response
+     */
     void requireNoProxyError() throws IOException {
         if ((status == 404 || status >= 500) && !isTemporary(status) && isFromProxy()) {
             throw new Unavailable("status " + status + " from a proxy", isRejection(status), status, Duration.ZERO);
@@ -131,7 +135,11 @@ public final class Response implements Closeable {
         return headers.firstValue(name).orElse(null);
     }
 
-    /** Returns this response if its status is 2xx. @throws IOException if a retry may succeed */
+    /**
+     * Returns this response if its status is 2xx.
+     *
+     * @throws IOException if a retry may succeed
+     */
     public Response successful() throws IOException {
         if (status / 100 == 2) {
             return this;

@@ -38,7 +38,11 @@ public record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path
         return caFile == null && certFile == null && keyFile == null;
     }
 
-    /** Loads the files. @throws ClientFailure if one is missing or invalid */
+    /**
+     * Loads the files.
+     *
+     * @throws ClientFailure if one is missing or invalid
+     */
     public SSLContext context() {
         try {
             return context(keyManagers(), trustManagers());
@@ -57,7 +61,11 @@ public record Tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path
         }
     }
 
-    /** Java would load any key, and fail in the handshake. @throws ClientFailure if it is not the certificate's */
+    /**
+     * Java would load any key, and fail in the handshake.
+     *
+     * @throws ClientFailure if it is not the certificate's
+     */
     void requireMatchingKey() {
         if (certFile == null || keyFile == null) {
             return;

@@ -28,7 +28,11 @@ public final class TlsFiles implements Supplier<SSLContext> {
     private SSLContext context;
     private Deadline reloadAt = Deadline.never();
 
-    /** Loads the files. @throws ClientFailure if one is missing or invalid */
+    /**
+     * Loads the files.
+     *
+     * @throws ClientFailure if one is missing or invalid
+     */
     public TlsFiles(Tls tls, Consumer<String> warnings) {
         List<Path> files = Stream.of(tls.caFile(), tls.certFile(), tls.keyFile()).flatMap(Stream::ofNullable).toList();
         this.tls = tls;

@@ -19,7 +19,11 @@ public final class TokenFile implements Supplier<String> {
     private final boolean isReread;
     private volatile String latest;
 
-    /** Reads the file. @throws ClientFailure unless it contains a token */
+    /**
+     * Reads the file.
+     *
+     * @throws ClientFailure unless it contains a token
+     */
     public TokenFile(Path file) {
         this.file = file;
         this.latest = read(file);
@@ -41,7 +45,11 @@ public final class TokenFile implements Supplier<String> {
         return latest;
     }
 
-    /** Returns a token from a file or variable. @throws ClientFailure without the token if it is malformed */
+    /**
+     * Returns a token from a file or variable.
+     *
+     * @throws ClientFailure without the token if it is malformed
+     */
     static String checked(String token, String origin) {
         if (!token.matches("[!-~]+")) {
             throw ClientFailure.invalid(origin + " must contain only the token: one line of visible ASCII characters");
