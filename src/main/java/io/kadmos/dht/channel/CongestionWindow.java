@@ -45,7 +45,7 @@ final class CongestionWindow {
         lossAllowance = Math.max(lossAllowance, 0) - PARTS_PER_RARE_LOSS;
     }
 
-    /** Called when a part that was sent with a full window is acknowledged. */
+    /** Counts a part that was sent with a full window and acknowledged, and widens the window when that is due. */
     void grow() {
         arrived++;
         if (parts < slowStartEnd || arrived >= Math.min(parts, LARGE_PARTS)) {
@@ -54,7 +54,7 @@ final class CongestionWindow {
         }
     }
 
-    /** Called on loss, once for all parts that were in flight together. */
+    /** Narrows the window after a loss. Must be called only once for all parts that were in flight together. */
     void reduce() {
         int least = lossAllowance > 0 ? Math.min(parts, SMALL_PARTS) : MIN_PARTS;
         parts = Math.max((int) (parts * KEPT_ON_LOSS), least);
@@ -62,7 +62,9 @@ final class CongestionWindow {
         arrived = 0;
     }
 
-    /** Called when nothing has arrived in time. The peer has probably only paused, so the window recovers quickly. */
+    /**
+     * Halves the window when nothing has arrived in time. The peer has probably only paused, so it recovers quickly.
+     */
     void halveBriefly() {
         slowStartEnd = Math.max(slowStartEnd, parts);
         parts = Math.max(parts / 2, MIN_PARTS);

@@ -37,7 +37,7 @@ public final class MessageDelivery {
         return state;
     }
 
-    /** The sender does not need the message any more: the channel sends no further part of it. */
+    /** Ends the delivery, so that the channel sends no further part of a message that the sender no longer needs. */
     public void abandon() {
         end(State.FAILED);
     }

@@ -231,7 +231,10 @@ final class OutboundQueue {
         return Long.MAX_VALUE;
     }
 
-    /** Chunks that took turns would all arrive at once, and the network and the disk would then idle alternately. */
+    /**
+     * Whether a large message that has not begun waits for an earlier one. Chunks that took turns would all arrive at
+     * once, and the network and the disk would then idle alternately.
+     */
     private boolean yields(OutboundMessage large) {
         if (large.hasBegun() || large.totalBytes() < ORDERED_BYTES) {
             return false;

@@ -132,7 +132,10 @@ final class Handshake {
         }
     }
 
-    /** A request proves no address, so a known node is forgotten only if its own response shows an old version. */
+    /**
+     * Sends the rejection, and starts a handshake if the caller is known. A request proves no address, so a known node
+     * is forgotten only if its own response shows an old version.
+     */
     private void reject(Contact caller, Response rejection, Consumer<Response> reply) {
         reply.accept(rejection);
         book.peer(caller.id()).ifPresent(known -> initiateWithSender(known.contact()));
@@ -226,7 +229,10 @@ final class Handshake {
         }
     }
 
-    /** A restore spreads with every handshake, so it reaches nodes that were down or join later (protocol.md R24). */
+    /**
+     * Remembers a restore that a node of the same cluster reports. A restore spreads with every handshake, so it
+     * reaches nodes that were down or join later (protocol.md R24).
+     */
     void learnRestore(Introduction theirs) {
         if (theirs.isRestored() && !context.metadata().isRestored()
                 && Objects.equals(theirs.clusterId(), introduction.get().clusterId())) {

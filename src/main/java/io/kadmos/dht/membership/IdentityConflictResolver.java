@@ -143,7 +143,10 @@ final class IdentityConflictResolver {
         }).start(waitLimit);
     }
 
-    /** The challenger may have exited or yielded while waiting, so it wins only with its next handshake. */
+    /**
+     * Responds to the challenger with {@code Busy}, and starts a new handshake with it. The challenger may have exited
+     * or yielded while waiting, so it wins only with its next handshake.
+     */
     private void awaitChallenger(Silence silence, Challenger challenger) {
         outlasted.values().removeIf(earlier -> !isStillSilent(earlier));
         outlasted.put(silence.known.id(), silence);
@@ -174,7 +177,10 @@ final class IdentityConflictResolver {
         }
     }
 
-    /** The known process wins, and so does its restart at the same address against a challenger from elsewhere. */
+    /**
+     * Whether the responding process wins: the known process, or its restart at the same address against a challenger
+     * from elsewhere.
+     */
     private boolean incumbentWins(Introduction present, Peer known, Challenger challenger) {
         boolean isRestart = present.disk().equals(known.disk()) && present.isOfAnotherProcess(challenger.introduction)
                 && !challenger.contact.equals(book.holderOf(known));
@@ -203,7 +209,10 @@ final class IdentityConflictResolver {
         initiate.accept(challenger.contact);
     }
 
-    /** Two processes at one address run in sequence, so a late message from the earlier one must not count. */
+    /**
+     * Remembers the process that has lost, unless it has the winner's address. Two processes at one address run in
+     * sequence, so a late message from the earlier one must not count.
+     */
     private void lose(Contact loser, Introduction theirs, Contact winner) {
         if (!loser.equals(winner) && losers.putLast(loser, theirs.start()) == null && losers.size() > MAX_LOSERS) {
             losers.pollFirstEntry();
@@ -223,7 +232,10 @@ final class IdentityConflictResolver {
                 && book.peer(known.id()).filter(peer -> peer.state() != NodeState.GONE).isPresent();
     }
 
-    /** Traffic from the known address is no evidence for a process that has moved elsewhere. */
+    /**
+     * Whether the peer has been heard since this uptime at the address of its current process. Traffic from the known
+     * address is no evidence for a process that has moved elsewhere.
+     */
     private boolean wasHeardSince(Duration uptime, Peer known) {
         return book.peer(known.id()).filter(peer -> book.holderOf(peer).equals(peer.contact()))
                 .filter(peer -> peer.lastHeard().uptime().compareTo(uptime) >= 0).isPresent();

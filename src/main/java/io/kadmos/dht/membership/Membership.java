@@ -343,7 +343,10 @@ public final class Membership implements Rpc.Peers {
         reply.accept(new Response.PathProbed(probe.paddingBytes()));
     }
 
-    /** With a second member, a cluster that exists by mistake would serve keys again (protocol.md W19). */
+    /**
+     * Returns the bootstrap record, unless this node has bootstrapped by mistake. With a second member, a cluster that
+     * exists by mistake would serve keys again (protocol.md W19).
+     */
     private void reply(Request.AskBootstrapRecord request, Contact caller, Consumer<Response> reply) {
         if (claims.areConclusive()) {
             reply.accept(new Response.Disagrees("has bootstrapped a cluster of its own by mistake"));
@@ -412,7 +415,10 @@ public final class Membership implements Rpc.Peers {
         events.accept(new NodeEvent.PeerEntered(peer.id(), peer.name(), peer.state()));
     }
 
-    /** An active node keeps its name, unless the node that rejects it has already done so while it was blank. */
+    /**
+     * Handles the rejection of this node's handshake. An active node keeps its name, unless the node that rejects it
+     * has already done so while it was blank.
+     */
     private void refused(Contact by, Cause cause, String reason) {
         LOG.debug("handshake rejected by={} reason={}", by, reason);
         if (cause == Cause.DISK_TAKEN) {

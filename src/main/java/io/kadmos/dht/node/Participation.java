@@ -39,7 +39,7 @@ final class Participation {
         this.events = events;
     }
 
-    /** The bootstrap record is known and durable. A node that is already draining does not become active. */
+    /** Adopts the durable bootstrap record, and makes the node active unless it is already draining. */
     void bootstrapped(BootstrapRecord bootstrapRecord) {
         table.adopt(bootstrapRecord);
         if (membership.introduction().state() == NodeState.JOINING) {
@@ -49,12 +49,12 @@ final class Participation {
                 table.served().size(), bootstrapRecord.slots().count());
     }
 
-    /** Another cluster has the same name. This node keeps running, and an operator must act. */
+    /** Logs that another cluster has the same name. This node keeps running, and an operator must act. */
     void conflict(String explanation) {
         LOG.error("{}", explanation);
     }
 
-    /** A member has seen this node's disk with a higher write sequence number than it has now. */
+    /** Stops serving, because a member has seen a later state of this disk, or reports it as force-removed. */
     void rolledBack(Member by, long edits) {
         events.accept(new NodeEvent.DiskRolledBack());
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
@@ -66,8 +66,9 @@ final class Participation {
     }
 
     /**
-     * The disk has stalled, has persistent read errors, or has recovered. While the disk is unhealthy, this node
-     * reports itself as inactive, so other nodes prefer responsive members and eventually replace it (protocol.md C9).
+     * Changes the node's state after the disk has stalled, has had persistent read errors, or has recovered. While the
+     * disk is unhealthy, this node reports itself as inactive, so other nodes prefer responsive members and eventually
+     * replace it (protocol.md C9).
      */
     void diskIs(MonitoredDisk.Health health) {
         NodeState state = membership.introduction().state();
@@ -87,7 +88,7 @@ final class Participation {
         isAbsent = false;
     }
 
-    /** Another live process has this node's disk, or a copy of it. */
+    /** Stops serving, because another live process has this node's disk, or a copy of it. */
     void contested(String competitor) {
         table.trust().contested(competitor);
         enter(NodeState.JOINING, Readiness.Reason.DUPLICATE_DISK);

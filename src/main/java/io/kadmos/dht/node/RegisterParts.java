@@ -181,7 +181,7 @@ final class RegisterParts {
         repair.checkForPause();
     }
 
-    /** Another node was discovered or has changed state. */
+    /** Notifies the repair that another node was discovered or has changed state. */
     void entered(Peer peer) {
         repair.entered(peer.id(), peer.state());
     }

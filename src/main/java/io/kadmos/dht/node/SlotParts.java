@@ -143,7 +143,7 @@ final class SlotParts {
         soleReplicaCheck.start();
     }
 
-    /** Another node was discovered or has changed state. */
+    /** Notifies the parts that another node was discovered or has changed state. */
     void entered(Peer peer) {
         rollbackDetector.entered(peer.state());
         soleReplicaCheck.entered(peer.contact(), peer.state());

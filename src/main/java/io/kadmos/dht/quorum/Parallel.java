@@ -21,7 +21,10 @@ public final class Parallel<T> {
         this.done = done;
     }
 
-    /** Each task must run its callback once, at once or later. {@code done} runs when all have done so. */
+    /**
+     * Runs a task for each item, at most {@code limit} at a time. Each task must run its callback once, at once or
+     * later. {@code done} runs when all have done so.
+     */
     public static <T> void forEach(List<T> items, int limit, BiConsumer<T, Runnable> task, Runnable done) {
         new Parallel<>(items, limit, task, done).startMore();
     }

@@ -100,7 +100,7 @@ public final class Votes {
         }
     }
 
-    /** A member grants; returns whether this vote counts. */
+    /** Records that a member grants its vote. Returns whether the vote counts. */
     public boolean grant(Member member) {
         long vote = vote(member);
         granted |= vote;

@@ -174,12 +174,12 @@ final class OpenCall implements Comparable<OpenCall> {
         dueNanos = Math.min(uptimeNanos, deadlineNanos);
     }
 
-    /** The client does nothing more for this call until its deadline. */
+    /** Stops retransmitting, so that the client does nothing more for this call until its deadline. */
     void waitForDeadline() {
         dueNanos = deadlineNanos;
     }
 
-    /** The call has ended: the channel sends no further part of its request. */
+    /** Makes the channel send no further part of the request, because the call has ended. */
     void abandonSending() {
         if (sending != null) {
             sending.abandon();

@@ -238,7 +238,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         }
     }
 
-    /** A response is dropped, so that the node that was called counts as silent. */
+    /** Refuses a request. A response is dropped, so that the node that was called counts as silent. */
     private void reject(Received message) {
         if (message.envelope().message() instanceof Request) {
             server.refuse(message.from(), message.envelope().requestId());
@@ -273,13 +273,19 @@ public final class Rpc implements Caller, HandlerRegistry {
         }
     }
 
-    /** A process that lost an identity conflict may respond only to a handshake (protocol.md B8). */
+    /**
+     * Whether a response counts. A process that lost an identity conflict may respond only to a handshake (protocol.md
+     * B8).
+     */
     private boolean mayRespond(Contact from, Response response) {
         return !peers.get().hasLost(from) || response instanceof Response.Welcome
                 || response instanceof Response.Disagrees;
     }
 
-    /** The rest of the message is still processed: it lets a node detect that its clock is wrong (protocol.md W14). */
+    /**
+     * Reports a timestamp that is too far ahead. The rest of the message is still processed: it lets a node detect that
+     * its clock is wrong (protocol.md W14).
+     */
     private void refuse(Contact from, long reading) {
         LOG.debug("rejected an HLC timestamp that is too far ahead: peer={} timestamp={}", from, reading);
         events.accept(new NodeEvent.ReadingRefused());

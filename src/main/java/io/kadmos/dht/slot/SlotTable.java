@@ -315,7 +315,10 @@ public final class SlotTable {
         }
     }
 
-    /** Only {@link #activate} lets a replica begin to serve (protocol.md C6, T7). */
+    /**
+     * Stops the node if a change of state would make a replica begin to serve, or serve an outdated epoch. Only
+     * {@link #activate} lets a replica begin to serve (protocol.md C6, T7).
+     */
     private static void checkKeepsServing(Slot slot, SlotState state, SlotState next) {
         int served = next.replicaEpoch();
         if (state.replica() == ReplicaState.SEALED && state.replicaEpoch() == served) {

@@ -76,7 +76,10 @@ public final class BodyTable {
         }
     }
 
-    /** A manifest stays in its row, because listings report the length and content type that it contains. */
+    /**
+     * Whether a record's value is stored outside its row. A manifest stays in its row, because listings report the
+     * length and content type that it contains.
+     */
     boolean isSeparate(@Nullable StoredRecord record) {
         return record != null && record.body().value().length() > inlineBytes && !Manifest.isIn(record.body())
                 && isOn.getAsBoolean();

@@ -15,7 +15,7 @@ public final class CompleteSlots {
 
     private final Map<Slot, Integer> epochs = new HashMap<>();
 
-    /** The replica has become active from the rows of sealed members. */
+    /** Notes that the replica has become active from the rows of sealed members. */
     public void merged(SlotEpoch where) {
         epochs.put(where.slot(), where.epoch());
     }

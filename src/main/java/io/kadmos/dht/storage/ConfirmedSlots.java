@@ -41,7 +41,10 @@ public final class ConfirmedSlots {
         return where.epoch() != BootstrapRecord.EPOCH && (progress == null || progress.awaited.contains(member));
     }
 
-    /** A member, which may be this replica, has had this replica's digest in the slot's current configuration. */
+    /**
+     * Notes that a member, which may be this replica, has had this replica's digest in the slot's current
+     * configuration.
+     */
     public void wasEqual(Slot slot, Configuration current, Member member) {
         Progress progress = progress(new SlotEpoch(slot, current.epoch()));
         if (progress == null) {

@@ -48,7 +48,10 @@ public final class IndexedTombstones {
      */
     public record Page(List<TombstoneEntry> tombstones, @Nullable Span rest) {}
 
-    /** A node that starts while another is down cannot decide the feature, and must list like the remaining nodes. */
+    /**
+     * Whether tombstones may be hidden from listings. A node that starts while another is down cannot decide the
+     * feature, and must list like the remaining nodes.
+     */
     public static boolean mayHide(Features features) {
         return features.isOn(Feature.HIDDEN_TOMBSTONES) || features.isUndecided(Feature.HIDDEN_TOMBSTONES);
     }
@@ -72,7 +75,7 @@ public final class IndexedTombstones {
         listener.accept(span, due);
     }
 
-    /** No subscriber can resume from this timestamp or an earlier one any more. */
+    /** Allows the removal of entries up to a timestamp, from which no subscriber can resume any more. */
     public void allowRemovalUpTo(long reading) {
         removableUpTo = Math.max(removableUpTo, reading);
     }

@@ -38,7 +38,7 @@ final class KeyIndex {
         return isComplete;
     }
 
-    /** Every row has its entry from now on. */
+    /** Marks the index as complete: every row has its entry from now on. */
     void completed() {
         isComplete = true;
         stopNoting();

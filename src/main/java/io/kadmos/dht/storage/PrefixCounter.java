@@ -69,7 +69,7 @@ public final class PrefixCounter {
         }
     }
 
-    /** Must be called before the row takes its new record. */
+    /** Counts the change of a row. Must be called before the row takes its new record. */
     void changing(Row row, @Nullable StoredRecord next) {
         Key key = row.key();
         if (!key.text().startsWith(prefix)) {

@@ -101,7 +101,10 @@ final class RangeScan {
         }
     }
 
-    /** The next read depends on the useful part of this one: it is long among tombstones, and short among folders. */
+    /**
+     * Examines the entries of one read, and continues the scan. The next read depends on the useful part of this one:
+     * it is long among tombstones, and short among folders.
+     */
     private void examineEntries(Bytes from, List<Entry> entries, boolean more) {
         Bytes next = from;
         int passedBefore = examined + hidden;

@@ -68,7 +68,7 @@ public final class Recounts {
         }
     }
 
-    /** A page of a slot was listed, so a recount that a read error has stopped can continue. */
+    /** Resumes a recount that a read error has stopped, because a page of its slot could be listed. */
     void listed(Slot slot) {
         Optional.ofNullable(running.get(slot)).ifPresent(DigestRecount::resume);
     }

@@ -127,7 +127,7 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
                 || ifRange.strip().equals(value.version().text());
     }
 
-    /** The date of a condition; several are none (RFC 9110 §13.1.3, §13.1.4). */
+    /** The date of a condition. Empty if the header is absent, malformed or repeated (RFC 9110 §13.1.3, §13.1.4). */
     private Optional<Instant> date(String header) {
         List<String> values = Collections.list(request.getHeaders(header));
         return values.size() == 1 ? HttpDate.parse(values.getFirst(), now) : Optional.empty();

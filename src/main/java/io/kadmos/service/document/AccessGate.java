@@ -50,7 +50,10 @@ public final class AccessGate {
         pass(calls.await(access.awaitFresh(calls.of(Requester.NODE))));
     }
 
-    /** For a request that must work without a quorum. A node that has never had one obeys what single members know. */
+    /**
+     * Puts the node's copy in force for a request that must work without a quorum. Until its first quorum, a node
+     * enforces the tokens that the reachable members return.
+     */
     public void passWithoutQuorum() {
         var _ = calls.await(access.askSurvivors(), LONG_WAIT);
         inForce.installCopy();

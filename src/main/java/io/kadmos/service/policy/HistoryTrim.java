@@ -142,7 +142,7 @@ final class HistoryTrim {
         }
     }
 
-    /** The greatest size per key that frees the excess, or 0. */
+    /** The highest limit per key at which trimming frees {@code excess} bytes, or 0. */
     private long level(long excess) {
         long low = 0;
         for (long high = totalBytes; low < high;) {

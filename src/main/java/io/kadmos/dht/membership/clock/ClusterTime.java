@@ -228,7 +228,10 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         }
     }
 
-    /** A node that does not know its cluster yet cannot determine the size of a majority. */
+    /**
+     * Updates the agreed time, if the size of the cluster is known. A node that does not know its cluster yet cannot
+     * determine the size of a majority.
+     */
     private void decide(Moment now) {
         others.ifPresent(count -> agreed.decide(now, count));
     }

@@ -113,7 +113,7 @@ public record AccessChanges(AccessRegisters registers) {
                 done);
     }
 
-    /** Merging twice is harmless, so a write with an unknown outcome is repeated. */
+    /** Writes the document to a register. Merging twice is harmless, so a write with an unknown outcome is repeated. */
     private void write(Key key, Deadline deadline, Consumer<Boolean> done) {
         registers.write(key, registers.document(), Long.MAX_VALUE, deadline.call(), outcome -> {
             if (outcome instanceof OutcomeUnknown && !deadline.hasPassed()) {

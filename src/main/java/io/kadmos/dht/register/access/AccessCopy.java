@@ -115,7 +115,10 @@ public final class AccessCopy {
         return isFreshAt(now());
     }
 
-    /** Both clocks count, because the monotonic one may stop while a machine is suspended. */
+    /**
+     * Whether the copy was read recently enough for a request that arrived at this moment. Both clocks count, because
+     * the monotonic one may stop while a machine is suspended.
+     */
     private boolean isFreshAt(Moment arrival) {
         Moment read = lastRead;
         return read != null && arrival.since(read).compareTo(MAX_AGE) <= 0

@@ -121,7 +121,10 @@ public final class AccessRegisters {
         return held.header() != null && held.header().version().equals(merged.get(key));
     }
 
-    /** A fetch has its whole time limit after its wait, so that a slow link still completes some. */
+    /**
+     * Reads and merges a register's document, unless it is merged already. A fetch has its whole time limit after its
+     * wait, so that a slow link still completes some.
+     */
     private void fetch(Key key, ReplicaValue held, Consumer<Boolean> done) {
         Permit turn = new Permit(fetches);
         turn.hold(Deadline.of(TRANSFER, gateway.loop()), () -> {

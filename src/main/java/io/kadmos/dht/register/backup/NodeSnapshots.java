@@ -91,7 +91,7 @@ final class NodeSnapshots {
         byNode.clear();
     }
 
-    /** If the request fails, the node drops the snapshot after its timeout. */
+    /** Asks a node to drop its snapshot. If the request fails, the node drops the snapshot after its timeout. */
     void drop(NodeSnapshot snapshot) {
         members.ask(snapshot.member(), new Request.DropSnapshot(snapshot.number()), CALL, _ -> {});
     }

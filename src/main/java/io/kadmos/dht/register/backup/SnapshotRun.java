@@ -112,7 +112,10 @@ public final class SnapshotRun {
             endIfHeard();
         }
 
-        /** A node that responds after the first release may have taken its snapshot after it, too. */
+        /**
+         * Adds a node's snapshot, or drops it if the run has ended. A node that responds after the first release may
+         * have taken its snapshot after it, too.
+         */
         private void held(NodeSnapshot snapshot) {
             if (isOver) {
                 snapshots.drop(snapshot);

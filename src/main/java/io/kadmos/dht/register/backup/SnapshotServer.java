@@ -92,7 +92,10 @@ public final class SnapshotServer {
                 loop.uptime().plus(KEPT_FOR));
     }
 
-    /** Other nodes may take their snapshots after the writes that this node now reveals, so its own is useless. */
+    /**
+     * Drops a snapshot whose hold has expired. Other nodes may take their snapshots after the writes that this node now
+     * reveals, so its own is useless.
+     */
     private void timeOut(long number) {
         drop(number);
     }

@@ -109,7 +109,10 @@ final class ReadCoalescer {
         runShared(key, readers);
     }
 
-    /** The run also has the trace of the reader whose deadline it uses. */
+    /**
+     * Runs one read for all the readers, with the latest of their deadlines. The run also has the trace of the reader
+     * whose deadline it uses.
+     */
     private void runShared(Key key, List<Reader> readers) {
         Deadline latest = readers.stream().map(reader -> reader.deadline).max(Comparator.comparing(Deadline::at))
                 .orElseThrow();
@@ -117,8 +120,9 @@ final class ReadCoalescer {
     }
 
     /**
-     * Each reader reserves the memory of the value, whereas the run's permit covers one value of the largest size. The
-     * readers beyond that size therefore get runs of their own, which wait for permits like unshared reads.
+     * Passes the result to as many readers as its permit covers. Each reader reserves the memory of the value, whereas
+     * the run's permit covers one value of the largest size. The readers beyond that size therefore get runs of their
+     * own, which wait for permits like unshared reads.
      */
     private void deliver(Key key, List<Reader> readers, Observation seen) {
         int bytes = seen instanceof Observation.Seen(var held) && held.body() != null

@@ -112,7 +112,10 @@ public final class ActiveDownloads {
                 : request.records().stream().filter(local::containsKey).toList());
     }
 
-    /** A node that only the caller cannot reach may be downloading anything from this node. */
+    /**
+     * Whether any of these nodes is a live peer of this node. A node that only the caller cannot reach may be
+     * downloading anything from this node.
+     */
     private boolean reachesAny(List<Id> nodes) {
         return livePeers().stream().map(Member::node).anyMatch(nodes::contains);
     }

@@ -109,7 +109,10 @@ public final class UploadRun {
         write(id.chunkKey(added++), chunk, call, loop.uptime().plus(call.timeout()), done);
     }
 
-    /** A chunk has only one possible value, so a write with an unknown outcome is simply repeated. */
+    /**
+     * Writes a chunk, and retries until the deadline. A chunk has only one possible value, so a write with an unknown
+     * outcome is simply repeated.
+     */
     private void write(Key chunkKey, Body chunk, Call call, Duration deadline, Consumer<Optional<NotApplied>> done) {
         if (isClosed) {
             done.accept(Optional.of(new NotApplied(Reason.UPLOAD_CLOSED)));

@@ -72,7 +72,10 @@ final class UploadScan {
         });
     }
 
-    /** A pass that included such uploads would never end while clients upload faster than it visits. */
+    /**
+     * Whether an upload began after this pass did. A pass that included such uploads would never end while clients
+     * upload faster than it visits.
+     */
     private boolean beganDuringPass(UploadId upload) {
         return upload.version().hlc() > beganAtHlc && upload.version().hlc() <= clock.latest();
     }

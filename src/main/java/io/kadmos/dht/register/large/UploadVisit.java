@@ -161,7 +161,10 @@ final class UploadVisit {
         }
     }
 
-    /** The order matters: the round on the client's key must begin after the record is known to be closed. */
+    /**
+     * Marks a closed upload as dead if its key does not name it. The order matters: the round on the client's key must
+     * begin after the record is known to be closed.
+     */
     private void proveDead(Key owner) {
         readRecord(ifRead(record -> {
             if (UploadRecord.of(record).filter(each -> each.state() == State.CLOSED).isEmpty()) {
@@ -292,7 +295,10 @@ final class UploadVisit {
         return members(key).contains(replica.self());
     }
 
-    /** Without a quorum, an operation would block other visits until it times out. */
+    /**
+     * Whether a quorum of the key's members is likely to respond. Without a quorum, an operation would block other
+     * visits until it times out.
+     */
     private boolean hasQuorum(Key key) {
         PreferredMembers members = registers.gateway().members();
         return configuration(key).map(each -> Votes.cast(each, members::isLikelyToRespond).isWon()).orElse(false);

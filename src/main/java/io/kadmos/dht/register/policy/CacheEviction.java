@@ -95,7 +95,10 @@ final class CacheEviction {
             this.coversAllSlots = coversAllSlots;
         }
 
-        /** An index that is only partly readable yields too few bytes, so the pass then evicts less, never more. */
+        /**
+         * Scans the index once to choose a cutoff, and again to evict the older entries. An index that is only partly
+         * readable yields too few bytes, so the pass then evicts less, never more.
+         */
         void start() {
             scan(prefixes.iterator(), (entries, next) -> {
                 entries.forEach(entry -> ages.add(entry.lastUse, entry.bytes));
@@ -151,7 +154,10 @@ final class CacheEviction {
 
     private record CacheEntry(String prefix, Key key, Version version, long bytes, long lastUse) {}
 
-    /** A failed delete is left to the next pass. A failed condition may mean that this replica is stale. */
+    /**
+     * Deletes an entry if its version is unchanged. A failed delete is left to the next pass. A failed condition may
+     * mean that this replica is stale.
+     */
     private void evict(CacheEntry entry, Runnable done) {
         if (isPaused) {
             loop.execute(done);

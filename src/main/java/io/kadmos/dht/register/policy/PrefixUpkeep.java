@@ -99,7 +99,7 @@ public final class PrefixUpkeep {
         return new CacheEviction(replica, registers, reads, prefixes, prefix -> evictions.merge(prefix, 1L, Long::sum));
     }
 
-    /** A client has read a cache entry through this node. */
+    /** Notes that a client has read a cache entry through this node. */
     public void read(Key key) {
         reads.read(key);
     }
@@ -149,7 +149,10 @@ public final class PrefixUpkeep {
         return totals;
     }
 
-    /** Counting starts when the node has joined, because only then is the number of slots known. */
+    /**
+     * Updates the usage of the prefixes over the slots that this node serves. Counting starts when the node has joined,
+     * because only then is the number of slots known.
+     */
     private void count() {
         SlotTable table = replica.table();
         if (table.state(new Slot(0)).isEmpty()) {

@@ -62,7 +62,7 @@ final class ReadTimes {
         });
     }
 
-    /** A client has read a key through this gateway. */
+    /** Notes that a client has read a key through this gateway. */
     void read(Key key) {
         if (pending.size() < MAX_PENDING) {
             pending.add(key.id());

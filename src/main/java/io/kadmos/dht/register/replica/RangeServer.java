@@ -89,7 +89,10 @@ public final class RangeServer {
         return closedTimestamps.isBrokenAt(request.since()) ? 0 : request.since();
     }
 
-    /** One member of each slot sends the bodies. Its position varies, so that the nodes send equal shares. */
+    /**
+     * Whether this node sends the bodies of a slot. One member of each slot sends the bodies. Its position varies, so
+     * that the nodes send equal shares.
+     */
     private boolean sendsBodiesOf(Slot slot) {
         List<Member> members = table.configuration(slot).map(Configuration::members).orElse(List.of());
         return !members.isEmpty() && members.get(slot.index() % members.size()).equals(table.self());

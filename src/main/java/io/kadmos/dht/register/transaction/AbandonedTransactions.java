@@ -57,7 +57,10 @@ public final class AbandonedTransactions {
         }
     }
 
-    /** Without a quorum, a row would only delay the others. A former member's rows are erased with its slot. */
+    /**
+     * Whether this replica should finish the row's transaction now. Without a quorum, a row would only delay the
+     * others. A former member's rows are erased with its slot.
+     */
     private boolean isDue(Unfinished row) {
         PreferredMembers peers = registers.gateway().members();
         return replica.table().configuration(replica.table().slotOf(row.key()))
@@ -69,7 +72,10 @@ public final class AbandonedTransactions {
                 .isPresent();
     }
 
-    /** The identity round replaces a row that only this replica has, and spreads one that only it has received. */
+    /**
+     * Repairs the row, and then decides and finishes its transaction. The identity round replaces a row that only this
+     * replica has, and spreads one that only it has received.
+     */
     private void finish(Unfinished row, Runnable done) {
         Deadline deadline = Deadline.of(CALL, loop);
         List<Key> locked = row.key().equals(TransactionKeys.ofRecord(row.transaction()))

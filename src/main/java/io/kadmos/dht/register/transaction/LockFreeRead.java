@@ -177,7 +177,10 @@ final class LockFreeRead {
         }
     }
 
-    /** The read of a single key is already atomic. */
+    /**
+     * Whether the latest collect shows the keys at one moment, because none has changed since the previous collect. The
+     * read of a single key is already atomic.
+     */
     boolean isOneMoment(Map<Key, Stamp> previous, Map<Key, Stamp> stamps) {
         return keys.size() == 1 || (!previous.isEmpty() && previous.entrySet().stream()
                 .allMatch(each -> each.getValue().isUnchangedIn(Objects.requireNonNull(stamps.get(each.getKey())))));

@@ -82,7 +82,10 @@ final class LockingAttempt {
         return asked.values().stream().anyMatch(TakeTransactionLock::wasBlocked);
     }
 
-    /** No key is locked before the record is chosen, because a lock without a record counts as aborted. */
+    /**
+     * Creates the transaction record, and then locks the keys. No key is locked before the record is chosen, because a
+     * lock without a record counts as aborted.
+     */
     void start() {
         records.create(id, guard != null, deadline, outcome -> {
             switch (outcome) {
@@ -119,7 +122,10 @@ final class LockingAttempt {
         });
     }
 
-    /** This read waits with locks, so it needs the priority: two transactions may write each other's guard. */
+    /**
+     * Reads the guard, if there is one. This read waits with locks, so it needs the priority: two transactions may
+     * write each other's guard.
+     */
     void readGuard(Runnable next) {
         Key key = guard;
         if (key == null || failure != null) {
@@ -136,7 +142,10 @@ final class LockingAttempt {
         });
     }
 
-    /** A stored result never changes, so a retry needs no commit to return it. */
+    /**
+     * Decides whether the attempt commits, now that the keys are locked. A stored result never changes, so a retry
+     * needs no commit to return it.
+     */
     private void evaluate(Version open) {
         Optional<Committed> earlier = locked.earlierOutcome();
         if (earlier.isPresent()) {
@@ -170,7 +179,10 @@ final class LockingAttempt {
         });
     }
 
-    /** Without writes, removing the open record proves as much as a commit, and saves its cleanup. */
+    /**
+     * Ends an attempt without writes by removing its record. Without writes, removing the open record proves as much as
+     * a commit, and saves its cleanup.
+     */
     private void validate(Version open, Committed result) {
         assert holdsAllLocks() : "an attempt returns only values that it has locked together (X2)";
         records.abort(id, open, deadline, outcome -> {
@@ -192,7 +204,10 @@ final class LockingAttempt {
         unlock(new State.Absent(), () -> run.retry(Reason.CONFLICT));
     }
 
-    /** The commit may still succeed, so the locks must stay until the record has been decided. */
+    /**
+     * Reports an unknown outcome, and releases the locks once the record is decided. The commit may still succeed, so
+     * the locks must stay until the record has been decided.
+     */
     private void commitUnknown() {
         run.end(new Unknown());
         resolver.decide(id, null, cleanup(), state -> unlock(state, () -> {}));

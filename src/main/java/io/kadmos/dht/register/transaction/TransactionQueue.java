@@ -81,7 +81,7 @@ public final class TransactionQueue {
             }
         }
 
-        /** May be repeated. */
+        /** Ends the turn, and starts the turns that waited for it. May be repeated. */
         void leave() {
             limit.cancel();
             Set<Turn> next = new LinkedHashSet<>();

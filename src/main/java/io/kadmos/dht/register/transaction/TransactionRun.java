@@ -72,7 +72,10 @@ final class TransactionRun {
         this.backoff = new Backoff(gateway.random());
     }
 
-    /** A transaction that may write collects inside its turn, because the earlier ones may change its conditions. */
+    /**
+     * Starts the first attempt, in the transaction's turn if it may write. A transaction that may write collects inside
+     * its turn, because the earlier ones may change its conditions.
+     */
     void start(Consumer<TransactionOutcome> listener) {
         done = listener;
         timeout = deadline.whenPassed(() -> end(atDeadline));
@@ -150,7 +153,10 @@ final class TransactionRun {
         }
     }
 
-    /** The result key decides between the copies of a request, so that none writes after another has been refused. */
+    /**
+     * Stores the result of a keyed transaction, and then ends the run. The result key decides between the copies of a
+     * request, so that none writes after another has been refused.
+     */
     void storeResult(OpId retry, TransactionOutcome.Committed result) {
         atDeadline = new Unknown();
         shared.records().storeResult(retry, result, deadline, outcome -> {

@@ -106,7 +106,7 @@ final class ChosenTombstones {
         open.values().removeIf(slot -> slot.tombstones.isEmpty());
     }
 
-    /** The rules of a read (protocol.md R8, R9, R34). */
+    /** Whether the tombstone is chosen, by the rules of a read (protocol.md R8, R9, R34). */
     private boolean isChosen(Candidates slot, Ballot accepted) {
         ConfirmedSlots confirmed = replica.rows().confirmedSlots();
         return accepted.epoch() == slot.where.epoch()
@@ -114,7 +114,10 @@ final class ChosenTombstones {
                 : slot.holders.isUnanimous() || confirmed.confirms(slot.where, accepted, confirmed.now());
     }
 
-    /** A tombstone of an older epoch is not worth a read, because it will be dropped soon (protocol.md G1). */
+    /**
+     * Reads the keys whose tombstones of the current epoch are not yet known to be chosen. A tombstone of an older
+     * epoch is not worth a read, because it will be dropped soon (protocol.md G1).
+     */
     private void readRemaining() {
         List<TombstoneEntry> remaining = open.values().stream()
                 .filter(slot -> gateway.members().hasLikelyMajority(slot.configuration))

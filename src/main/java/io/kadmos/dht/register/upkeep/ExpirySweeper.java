@@ -126,7 +126,10 @@ public final class ExpirySweeper {
         return now.toEpochMilli() - expiry.atMillis() >= before * TURN.toMillis();
     }
 
-    /** Without a quorum, the value would block its page until the call times out. */
+    /**
+     * Whether a quorum of the slot's members is likely to respond. Without a quorum, the value would block its page
+     * until the call times out.
+     */
     private boolean hasQuorum(Expiry expiry) {
         return table.configuration(expiry.slot())
                 .map(members -> Votes.cast(members, registers.gateway().members()::isLikelyToRespond).isWon())

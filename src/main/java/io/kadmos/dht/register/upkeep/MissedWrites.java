@@ -60,7 +60,10 @@ final class MissedWrites {
             hasSkippedRecent |= result == SlotPull.Result.SKIPPED_RECENT;
         }
 
-        /** Recent records count only until they must be newer than the outage. A busy key always has one. */
+        /**
+         * Ends the comparison, and forgets the member's outage if no write can still be missing. Recent records count
+         * only until they must be newer than the outage. A busy key always has one.
+         */
         void end() {
             if (outage == null || hasFailed) {
                 return;
@@ -78,7 +81,10 @@ final class MissedWrites {
         this.neighbours = neighbours;
     }
 
-    /** The time before the first check counts as a pause. */
+    /**
+     * Records a loss of contact with every neighbour if this node was paused since the last check. The time before the
+     * first check counts as a pause.
+     */
     void checkForPause() {
         if (wasPaused()) {
             neighbours.get().forEach(this::lostContact);

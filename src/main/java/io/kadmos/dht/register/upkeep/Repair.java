@@ -80,7 +80,10 @@ public final class Repair {
         scheduleNext();
     }
 
-    /** Must be called at least once per second, so that a longer gap shows that this node was frozen. */
+    /**
+     * Detects a pause of this node. Must be called at least once per second, so that a longer gap shows that this node
+     * was frozen.
+     */
     public void checkForPause() {
         missed.checkForPause();
     }
@@ -96,8 +99,8 @@ public final class Repair {
     }
 
     /**
-     * Another node changed state. A node that became active may have data that this replica missed, so the two are
-     * compared immediately.
+     * Handles another node's change of state. A node that became active may have data that this replica missed, so the
+     * two are compared immediately.
      */
     public void entered(Id node, NodeState state) {
         if (state == NodeState.ACTIVE) {

@@ -118,8 +118,9 @@ public final class ReplicaProof {
     }
 
     /**
-     * A member omits both the equal slots and those that it does not serve. Each slot is therefore sent twice, once
-     * with a wrong digest, and is equal if the response names it exactly once.
+     * Finds the slots in which a member's digest differs. A member omits both the equal slots and those that it does
+     * not serve. Each slot is therefore sent twice, once with a wrong digest, and is equal if the response names it
+     * exactly once.
      */
     private void compareDigests(Member member, List<SlotEpoch> slots, Consumer<List<SlotEpoch>> differing) {
         if (slots.isEmpty()) {

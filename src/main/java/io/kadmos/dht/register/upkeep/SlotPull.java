@@ -109,7 +109,10 @@ final class SlotPull {
         });
     }
 
-    /** One scan finds the rows that are equal here. Loading them all would evict clients' rows from the cache. */
+    /**
+     * Pulls the rows of a page that differ from this replica's. One scan finds the rows that are equal here. Loading
+     * them all would evict clients' rows from the cache.
+     */
     private void pullDiffering(@Nullable Key after, List<RowDigest> theirs, @Nullable Key next) {
         Duration began = loop.uptime();
         replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
@@ -155,7 +158,10 @@ final class SlotPull {
         });
     }
 
-    /** An identity round succeeds with any quorum, which need not include this replica. */
+    /**
+     * Checks that this replica now has the listed record, or a later one. An identity round succeeds with any quorum,
+     * which need not include this replica.
+     */
     private void verify(RowDigest theirs, Runnable proceed) {
         replica.rows().loadHeader(where.slot(), theirs.key(),
                 row -> proceed(isUpToDate(accepted(row), theirs.accepted()), proceed));
@@ -213,7 +219,10 @@ final class SlotPull {
         }
     }
 
-    /** Without disk space, this replica still pulls tombstones, which free space. */
+    /**
+     * Copies the record of a key from the source. Without disk space, this replica still pulls tombstones, which free
+     * space.
+     */
     private void pullRecord(Key key, Runnable proceed) {
         BodyInclusion bodies = replica.rows().hasSpaceForAnyRecord() ? BodyInclusion.ALWAYS : BodyInclusion.IF_SMALL;
         members.ask(source, new Query(where, key, bodies), CALL, result -> {

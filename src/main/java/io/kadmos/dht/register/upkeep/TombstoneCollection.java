@@ -51,7 +51,7 @@ public final class TombstoneCollection {
                 .filter(slot -> !activatedAt.containsKey(slot)).forEach(this::forgetAll));
     }
 
-    /** A slot has become active. Its tombstones of older epochs are dropped after {@code forget-after}. */
+    /** Schedules the removal of the older epochs' tombstones, {@code forget-after} after a slot has become active. */
     public void activated(Slot slot) {
         Moment now = timer.now();
         activatedAt.put(slot, now);

@@ -170,7 +170,10 @@ public final class TombstoneHiding {
             }
         }
 
-        /** Undecided tombstones count as new again only after a while, because an outage may last. */
+        /**
+         * Ends the walk, and schedules the removal of the entries that it has hidden. Undecided tombstones count as new
+         * again only after a while, because an outage may last.
+         */
         private void end() {
             boolean isWhole = span.equals(Span.ALL);
             hidden = isWhole ? leftHidden : hidden;

@@ -113,7 +113,9 @@ final class CatchUps {
         return wanted.parts().stream().map(part -> part.before(cursor)).filter(part -> !part.isEmpty()).toList();
     }
 
-    /** Reading a single key is cheaper than asking all nodes whether it changed. */
+    /**
+     * Catches up on one key by reading it. Reading a single key is cheaper than asking all nodes whether it changed.
+     */
     private void read(OfOne catchingUp, Key key) {
         if (!catchingUp.isListening()) {
             catchingUp.ended();
@@ -162,7 +164,10 @@ final class CatchUps {
             start(wanted, subscription.since(), this);
         }
 
-        /** A slow subscriber may take longer than nodes keep tombstones. */
+        /**
+         * Whether the subscription still runs, after ending one whose position is too old. A slow subscriber may take
+         * longer than nodes keep tombstones.
+         */
         @Override
         public boolean isListening() {
             if (!subscription.isOver() && isForgotten.test(subscription.since())) {
@@ -187,7 +192,10 @@ final class CatchUps {
             return true;
         }
 
-        /** Neither the changes that were dropped nor those of a second pass may wait for a corrupt key. */
+        /**
+         * Pauses, and then continues or begins again. Neither the changes that were dropped nor those of a second pass
+         * may wait for a corrupt key.
+         */
         @Override
         public void retryLater(Runnable proceed) {
             pause(subscription.isBehind() || !skipped.isEmpty() ? () -> begin(subscription) : proceed);
@@ -238,7 +246,7 @@ final class CatchUps {
         return isCatchingUpAll;
     }
 
-    /** A change was delivered live, so the page's entry for the key is older. */
+    /** Notes that a change was delivered live, so that the page's older entry for the key is skipped. */
     void overtake(Key key) {
         if (isCatchingUpAll) {
             overtaken.add(key);

@@ -123,7 +123,10 @@ public final class Subscribers {
         return gateway.clock().tick(gateway.loop().wallTime()) - since > HybridClock.span(rememberedFor);
     }
 
-    /** No node has reported this position yet, so changes before it would be missed. */
+    /**
+     * Whether a position is too far ahead of this node's clock. No node has reported this position yet, so changes
+     * before it would be missed.
+     */
     private boolean isAhead(long since) {
         return since - gateway.clock().latest() > HybridClock.span(MAX_AHEAD);
     }
@@ -163,7 +166,10 @@ public final class Subscribers {
         });
     }
 
-    /** The first subscriber receives no earlier changes. */
+    /**
+     * Whether watching has begun, after beginning it if the nodes have reported. The first subscriber receives no
+     * earlier changes.
+     */
     private boolean isBegun() {
         if (!isWatching) {
             long begin = feeds.reportedSince(EVER);
@@ -224,7 +230,10 @@ public final class Subscribers {
         }
     }
 
-    /** Only the subscribers of a corrupt key wait for it, each in a catch-up of its own. */
+    /**
+     * Makes the subscribers of a corrupt key fall behind. Only the subscribers of a corrupt key wait for it, each in a
+     * catch-up of its own.
+     */
     private void holdBack(Key corrupt) {
         for (Subscription subscription : all.of(corrupt)) {
             if (subscription.fallBehind()) {

@@ -87,7 +87,7 @@ public final class Subscription implements WatchHandle {
         return isOver;
     }
 
-    /** From now on, every change is delivered. */
+    /** Notifies the subscriber that every change is delivered from now on. */
     void live() {
         if (!isOver) {
             isLive = true;
@@ -95,7 +95,7 @@ public final class Subscription implements WatchHandle {
         }
     }
 
-    /** All earlier changes have been delivered too, so this subscriber is at the common position. */
+    /** Moves the subscriber to the common position, because all earlier changes have been delivered too. */
     void caughtUp(Position reached) {
         common = isOver ? null : reached;
         overtaken.clear();
@@ -144,8 +144,9 @@ public final class Subscription implements WatchHandle {
     }
 
     /**
-     * The keys from the cursor on are about to be listed, which brings them to a position. The keys before the cursor
-     * may have changed since they were listed, so a catch-up that continues keeps its earlier position.
+     * Notes the position that the pass will reach. The keys from the cursor on are about to be listed, which brings
+     * them to a position. The keys before the cursor may have changed since they were listed, so a catch-up that
+     * continues keeps its earlier position.
      */
     void passBegins(long reached) {
         if (!own.hasProgress()) {
@@ -153,22 +154,25 @@ public final class Subscription implements WatchHandle {
         }
     }
 
-    /** All keys before a point have been delivered. */
+    /** Notes that all keys before a point have been delivered. */
     void advanceTo(Bytes cursor) {
         own = own.advancedTo(cursor);
     }
 
-    /** All keys from the cursor on have been delivered. */
+    /** Notes that all keys from the cursor on have been delivered. */
     void passEnds() {
         own = ResumePoint.at(own.reached());
     }
 
-    /** The next pass lists all keys again. */
+    /** Makes the next pass list all keys again. */
     void forgetProgress() {
         own = new ResumePoint(since(), Bytes.EMPTY, own.reached());
     }
 
-    /** All changes up to a timestamp are delivered. Returns whether a later one was skipped and needs a catch-up. */
+    /**
+     * Notes that all changes up to a timestamp are delivered. Returns whether a later one was skipped and needs a
+     * catch-up.
+     */
     boolean isStillBehind(long reached) {
         if (isBehind) {
             own = ResumePoint.at(Math.max(since(), reached));
@@ -176,7 +180,7 @@ public final class Subscription implements WatchHandle {
         return isBehind;
     }
 
-    /** A page of earlier changes has been requested. */
+    /** Forgets which keys were delivered live, because a new page of earlier changes has been requested. */
     void pageBegins() {
         overtaken.clear();
     }

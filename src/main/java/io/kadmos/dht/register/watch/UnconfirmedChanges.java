@@ -163,7 +163,10 @@ final class UnconfirmedChanges {
         }).isWon()).isPresent();
     }
 
-    /** A locked record is reported as the state under its lock, because it may hide the write that came before it. */
+    /**
+     * Reports a record that is known to be chosen. A locked record is reported as the state under its lock, because it
+     * may hide the write that came before it.
+     */
     private void choose(Key key, Open each, Summary summary) {
         each.said.values().removeIf(other -> !summary.header().accepted().isBelow(other.ballot()));
         if (each.said.isEmpty()) {

@@ -65,7 +65,7 @@ final class ReadBack {
                 own -> compare(new Page(own, after)), () -> done.accept(new Outcome.Unanswered())));
     }
 
-    /** A page without values needs no response from the members. */
+    /** Asks the members to confirm a page. A page without values needs no response from the members. */
     private void compare(Page page) {
         if (page.wanted.isEmpty()) {
             next(page.own);

@@ -143,14 +143,20 @@ public final class Retirement {
         context.table().replace(Map.of(slot, state.retired()), () -> eraser.erase(slot));
     }
 
-    /** The entry is durable before the slot is retired, because the disk writes in order. */
+    /**
+     * Records that the rows of a slot must be kept. The entry is durable before the slot is retired, because the disk
+     * writes in order.
+     */
     private void keep(Slot slot) {
         Set<Slot> kept = new HashSet<>(metadata.kept());
         kept.add(slot);
         metadata.rememberKept(kept, () -> {});
     }
 
-    /** When this node is a member of a slot again, the state transfer has decided about all its rows. */
+    /**
+     * Stops keeping the rows of slots that are active again. When this node is a member of a slot again, the state
+     * transfer has decided about all its rows.
+     */
     private void forgetKept() {
         Set<Slot> kept = new HashSet<>(metadata.kept());
         if (kept.removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isPresent())) {

@@ -157,8 +157,9 @@ public final class OwnView {
     }
 
     /**
-     * Balanced placement needs every node, because one that places by distance would move the slots back. It also
-     * applies while some member is merely unknown: otherwise a restart next to a dead node would switch the rule.
+     * Whether slots are placed by the balanced rule. Balanced placement needs every node, because one that places by
+     * distance would move the slots back. It also applies while some member is merely unknown: otherwise a restart next
+     * to a dead node would switch the rule.
      */
     private boolean isBalanced() {
         return features.isOn(Feature.BALANCED_PLACEMENT) || features.isUndecided(Feature.BALANCED_PLACEMENT);

@@ -146,7 +146,10 @@ public final class PeerViews {
                 .map(Map.Entry::getKey);
     }
 
-    /** The overlay would find these nodes only after minutes, and the views would differ until then. */
+    /**
+     * Looks up some of the nodes that peers report and this node does not know. The overlay would find these nodes only
+     * after minutes, and the views would differ until then.
+     */
     private void lookUpUnknownNodes() {
         if (reports.isEmpty() || membership.peers().size() >= OwnView.MAX_NODES) {
             return;
@@ -159,7 +162,10 @@ public final class PeerViews {
         }
     }
 
-    /** A node of an earlier version has no report, and counts as agreeing (protocol.md W5). */
+    /**
+     * Requests a member's view, and stores its report. A node of an earlier version has no report, and counts as
+     * agreeing (protocol.md W5).
+     */
     private void ask(Member member, PlacementInput view, Runnable responded) {
         List<Member> serving = view.serving(context.self().node());
         context.calls().ask(member, new AskView(digest(serving)), CALL_TIMEOUT, result -> {

@@ -63,7 +63,10 @@ final class ReadableSlots {
             return new RowCount(all + other.all, old + other.old);
         }
 
-        /** Missed writes do not count: they leave a member with fewer rows, or with the same number. */
+        /**
+         * Whether this member has dropped far fewer old rows than another. Missed writes do not count: they leave a
+         * member with fewer rows, or with the same number.
+         */
         boolean hasDroppedLessThan(RowCount other) {
             return Math.min(all - other.all, old - other.old) > MAX_UNDROPPED_ROWS;
         }

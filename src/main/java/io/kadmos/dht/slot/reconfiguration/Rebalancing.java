@@ -296,12 +296,18 @@ public final class Rebalancing {
         }
     }
 
-    /** A decree that may have been chosen must be completed whatever the views are. */
+    /**
+     * Whether the peers agree on the batch's change. A decree that may have been chosen must be completed whatever the
+     * views are.
+     */
     private boolean isAgreed(Batch batch) {
         return batch instanceof Batch.Undecided || (seen != null && peers.agree(batch.change(), seen));
     }
 
-    /** A batch of undecided slots needs only a decision, so it does not wait for another batch's state transfer. */
+    /**
+     * Whether the limit on concurrent batches allows this batch. A batch of undecided slots needs only a decision, so
+     * it does not wait for another batch's state transfer.
+     */
     private boolean mayRun(Batch batch) {
         return switch (batch) {
             case Batch.Due _ -> running.size() + activating < pacing.batches(batch.reason());

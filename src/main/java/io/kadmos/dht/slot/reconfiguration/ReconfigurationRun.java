@@ -98,8 +98,9 @@ final class ReconfigurationRun {
     }
 
     /**
-     * A joining replica that the slots will depend on must know whom to ask before it drains (protocol.md T12). It
-     * knows the members of the first epoch from the bootstrap record.
+     * Announces the current configurations to the joining replica, and then starts the pre-copy. A joining replica that
+     * the slots will depend on must know whom to ask before it drains (protocol.md T12). It knows the members of the
+     * first epoch from the bootstrap record.
      */
     private void introduce() {
         List<SlotTransition> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()

@@ -100,7 +100,9 @@ final class SpaceCheck {
         });
     }
 
-    /** A joining replica has already copied the rows. */
+    /**
+     * Whether enough of the next members have space to form a quorum. A joining replica has already copied the rows.
+     */
     private boolean hasQuorumWithSpace() {
         int others = change.staying().size() + change.joiners().size() - freeBytes.size();
         return freeBytes.isEmpty() || others >= Configuration.quorumOf(change.next().size());

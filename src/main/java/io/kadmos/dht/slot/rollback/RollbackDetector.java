@@ -116,8 +116,9 @@ public final class RollbackDetector {
     }
 
     /**
-     * A member counts as newly joined only if it joins a configuration that trusts this disk. Any other unknown member
-     * may be one that a rolled-back disk has forgotten (protocol.md B1).
+     * Excuses newly joined members from confirming this disk. A member counts as newly joined only if it joins a
+     * configuration that trusts this disk. Any other unknown member may be one that a rolled-back disk has forgotten
+     * (protocol.md B1).
      */
     private void excuseJoiners(SlotState state) {
         Configuration previous = state.transition().previous();
@@ -221,7 +222,10 @@ public final class RollbackDetector {
         context.loop().schedule(REPORT_INTERVAL, this::reportAgain);
     }
 
-    /** An unchanged count is sent too: an idle node whose memory was restored has nothing new to report. */
+    /**
+     * Sends this disk's write count to a member, and compares the count that the member has seen. An unchanged count is
+     * sent too: an idle node whose memory was restored has nothing new to report.
+     */
     private void report(Member verifier) {
         context.calls().ask(verifier, request(verifier, reportedEdits), CALL_TIMEOUT, result -> {
             if (!trust().isContradicted() && result instanceof CallResult.Responded(Response.DiskSeen(var edits), _)

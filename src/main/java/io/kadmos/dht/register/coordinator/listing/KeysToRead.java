@@ -62,7 +62,10 @@ final class KeysToRead {
         }
     }
 
-    /** Each read continues in a new event loop task, since a read may complete before its method returns. */
+    /**
+     * Reads the next key, if there is one. Each read continues in a new event loop task, since a read may complete
+     * before its method returns.
+     */
     private void readNext(Iterator<Key> left) {
         if (left.hasNext()) {
             Key key = left.next();

@@ -12,7 +12,7 @@ import io.kadmos.dht.register.coordinator.round.GatewayContext;
  * What the listings of a gateway share. Event loop only.
  *
  * @param reader reads a key, linearizably
- * @param comparison asks a node that knows newer configurations than this one for them
+ * @param comparison fetches newer configurations from a member
  */
 public record RangeContext(GatewayContext gateway, Reader reader, Consumer<Member> comparison) {
 

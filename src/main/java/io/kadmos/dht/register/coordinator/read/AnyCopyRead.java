@@ -98,7 +98,7 @@ public final class AnyCopyRead {
             }
         }
 
-        /** One intact copy is enough, so every member must have reported on its row. */
+        /** Whether no intact copy is left. One intact copy is enough, so every member must have reported on its row. */
         private boolean isCorruptEverywhere() {
             return !lacksResponse
                     && gateway.diagnosis().lastingCorruption(key, FailureDiagnosis.TIME_TO_REPAIR).isPresent();

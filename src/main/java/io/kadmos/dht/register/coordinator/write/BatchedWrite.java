@@ -19,7 +19,10 @@ public record BatchedWrite(Mutation mutation, Version version, Deadline deadline
     /** The most writes in one batch. */
     static final int MAX_WRITES = 64;
 
-    /** A batch has the deadline of its first write. A write that would gain time, or lose much, runs alone. */
+    /**
+     * Whether this write may join the batch of another write. A batch has the deadline of its first write. A write that
+     * would gain time, or lose much, runs alone.
+     */
     boolean canFollow(BatchedWrite first, Duration maxTimeLost) {
         Duration shortenedBy = deadline.at().minus(first.deadline.at());
         return !shortenedBy.isNegative() && shortenedBy.compareTo(maxTimeLost) <= 0;

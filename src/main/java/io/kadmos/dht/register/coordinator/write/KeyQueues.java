@@ -39,7 +39,10 @@ public final class KeyQueues {
      */
     public record Turn(RegisterOperation operation, Runnable task, Consumer<Ending> done) {
 
-        /** An operation that has met a lock enters again, and may have sent an ACCEPT before. */
+        /**
+         * Reports the failure of a proposal that has not run in this turn. An operation that has met a lock enters
+         * again, and may have sent an ACCEPT before.
+         */
         private void fail(FailureCause reason) {
             done.accept(Ending.failed(operation, reason));
         }
@@ -128,7 +131,10 @@ public final class KeyQueues {
         }
     }
 
-    /** Of many conditional writes to one key, one succeeds. The others can fail without a round of their own. */
+    /**
+     * Fails the waiting writes whose condition does not hold for the version that a run has seen. Of many conditional
+     * writes to one key, one succeeds. The others can fail without a round of their own.
+     */
     private static void refuse(Queue<Waiting> line, Seen seen, Ending.Succeeded success) {
         Ending refusal = new Ending.Succeeded(new Result.Failed(seen.version()), success.durable(), success.replicas(),
                 null);

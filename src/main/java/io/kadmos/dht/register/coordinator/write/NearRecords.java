@@ -75,7 +75,10 @@ final class NearRecords {
         }
     }
 
-    /** A row of an older epoch may be unchosen (protocol.md R9), and an identity round can leave an empty row. */
+    /**
+     * Whether a row proves that an entry has its idempotency record. A row of an older epoch may be unchosen
+     * (protocol.md R9), and an identity round can leave an empty row.
+     */
     static boolean isRecordOf(AppliedOp entry, ReplicaValue row, int epoch) {
         return row.accepted(epoch).epoch() == epoch && row.history(epoch).newest().contains(entry);
     }
@@ -97,7 +100,10 @@ final class NearRecords {
         }
     }
 
-    /** The rows of one member prove nothing for any other proposal. */
+    /**
+     * Makes the operation forget the rows of {@link #assume}. The rows of one member prove nothing for any other
+     * proposal.
+     */
     void forget(RegisterOperation operation) {
         if (areNeeded()) {
             operation.learn(_ -> KnownIdempotencyRecords.NONE);

@@ -56,7 +56,7 @@ public final class Predecessors {
         return follows && loop.uptime().minus(entry.since()).compareTo(MAX_AGE) < 0 ? entry.record() : null;
     }
 
-    /** A ballot has one successor, which must carry only one record. */
+    /** Forgets the record of a key. A ballot has one successor, which must carry only one record. */
     void forget(Key key) {
         latest.remove(key);
     }

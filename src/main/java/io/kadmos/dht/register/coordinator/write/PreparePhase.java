@@ -92,7 +92,10 @@ final class PreparePhase {
         proposeEarly.accept(records);
     }
 
-    /** A member that a long round has not asked would promise a competing round in the meantime (protocol.md R29). */
+    /**
+     * Sends PREPARE to a quorum, or to all members if the round may be shared. A member that a long round has not asked
+     * would promise a competing round in the meantime (protocol.md R29).
+     */
     private void askOthers() {
         askFirstWave(shortcuts.isShareable() ? members.size() : quorum);
     }
@@ -106,7 +109,10 @@ final class PreparePhase {
         return gateway.members().hedgeDelay(members.subList(0, quorum), run.deadline());
     }
 
-    /** The gateway's own body costs nothing. An early ACCEPT is built before the body of a second member arrives. */
+    /**
+     * Sends PREPARE to one member, and decides whether its promise includes the body. The gateway's own body costs
+     * nothing. An early ACCEPT is built before the body of a second member arrives.
+     */
     private void ask(Member member, Consumer<CallResult> ended) {
         boolean wantsBody = gateway.members().isSelf(member)
                 || (run.operation().needsBody() && (isNearOnly || !triesEarlyAccept));

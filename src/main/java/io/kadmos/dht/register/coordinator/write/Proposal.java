@@ -160,7 +160,10 @@ final class Proposal {
         }
     }
 
-    /** A discarded row is ignored: counted as absent, it would outrank intact records of earlier epochs. */
+    /**
+     * Counts a promise, and decides once a quorum has promised. A discarded row is ignored: counted as absent, it would
+     * outrank intact records of earlier epochs.
+     */
     private Step promised(Member member, List<ReplicaValue> held, TrustedTime now) {
         if (!votes.grant(member)) {
             return new Step.Wait();

@@ -18,7 +18,10 @@ final class ProposedResults {
 
     private final Map<Version, Applied> results = new HashMap<>();
 
-    /** A put keeps its version in every round. If two rounds give it different tokens, either may be chosen. */
+    /**
+     * Remembers the result of a proposal. A put keeps its version in every round. If two rounds give it different
+     * tokens, either may be chosen.
+     */
     void add(Applied result) {
         Applied earlier = results.get(result.version());
         Body value = result.value();

@@ -72,14 +72,20 @@ final class RecordExchange {
         });
     }
 
-    /** If one record was not stored ahead, the next ones are probably missing too (protocol.md R30). */
+    /**
+     * The entries whose idempotency records this phase stores. If one record was not stored ahead, the next ones are
+     * probably missing too (protocol.md R30).
+     */
     private Stream<AppliedOp> evictedEntries() {
         return chosenEntries(promises, ballot.epoch()).reversed().stream()
                 .limit(records.isAnyMissing() ? WriteHistory.REMEMBERED : applied)
                 .filter(entry -> entry.op().isKeyed() && IdempotencyRecords.isRecent(entry, now));
     }
 
-    /** The record of a write that is never chosen would report a false success to its retry. */
+    /**
+     * The entries of the newest record if it is chosen, and none otherwise. The record of a write that is never chosen
+     * would report a false success to its retry.
+     */
     private static List<AppliedOp> chosenEntries(Promises promises, int epoch) {
         return promises.areChosen(epoch) ? promises.newest(epoch).history(epoch).newest() : List.of();
     }

@@ -48,7 +48,7 @@ public record ReleaseTransactionLock(Version transaction, @Nullable CommittedWri
         return lock.transaction().equals(transaction);
     }
 
-    /** A slow gateway may find the lock of a later transaction. */
+    /** Whether the lock belongs to this transaction. A slow gateway may find the lock of a later transaction. */
     boolean isOwn(@Nullable TransactionLock lock) {
         return lock != null && lock.transaction().equals(transaction);
     }

@@ -59,7 +59,10 @@ public final class Shortcuts {
         runsAlone = true;
     }
 
-    /** Notes that a round of another gateway was in the way, so that the next writes of the key send a PREPARE. */
+    /**
+     * Notes that a round of another gateway was in the way, so that the key's next writes neither send an early ACCEPT
+     * nor skip the PREPARE.
+     */
     void onContention() {
         earlyWrites.contended(key, gateway.loop().uptime());
     }
