@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.json.PackageVersion;
@@ -19,7 +20,7 @@ final class VersionTest {
         String version = find("pom.xml", "<artifactId>kadmos</artifactId>\\s*<version>(.+)</version>");
 
         assertThat(version).matches("\\d+\\.\\d+\\.\\d+");
-        assertThat(CommandLine.read(List.of("--version"))).isEqualTo(new CommandLine.Print("Kadmos " + version + "\n"));
+        assertThat(CommandLine.read(List.of("--version"), Set.of())).isEqualTo(new CommandLine.Print("Kadmos " + version + "\n"));
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^version: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^appVersion: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -54,7 +55,7 @@ final class CodeNames {
         Stream.of(Readiness.Reason.values()).forEach(reason -> names.add("readiness-reason " + reason.code()));
         Stream.of(RequestType.values()).forEach(type -> names.add("metric-label type=" + type.typeName()));
         Stream.of(KeyChange.Kind.values()).forEach(kind -> names.add("key-event " + lowerCase(kind)));
-        CommandLine.FLAGS.stream().filter(flag -> switch (CommandLine.read(List.of(flag))) {
+        CommandLine.FLAGS.stream().filter(flag -> switch (CommandLine.read(List.of(flag), Set.of())) {
             case CommandLine.Print _, CommandLine.Local _, CommandLine.Demo _, CommandLine.Dev _ -> true;
             case CommandLine.OneNode _, CommandLine.Refuse _, CommandLine.Client _ -> false;
         }).forEach(flag -> names.add("flag " + flag));

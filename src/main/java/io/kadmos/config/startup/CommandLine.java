@@ -48,12 +48,17 @@ public sealed interface CommandLine {
     /** The commands that start a node. */
     Set<String> STARTS = Set.of("serve", "server", "start", "run");
 
-    /** Like {@link #read(List)}, but never starts a node in place of a known or unknown command of the client. */
+    /**
+     * Parses the arguments, and never starts a node in place of a known or unknown command of the client. May block to
+     * read help text from the class path.
+     *
+     * @param commands the commands of the client
+     */
     static CommandLine read(List<String> arguments, Set<String> commands) {
         if (!arguments.isEmpty() && commands.contains(arguments.getFirst())) {
             return new Client();
         }
-        CommandLine action = read(arguments);
+        CommandLine action = readForServer(arguments, commands);
         return action instanceof OneNode && hasCommand(arguments, commands) ? new Client() : action;
     }
 
@@ -72,8 +77,7 @@ public sealed interface CommandLine {
         return false;
     }
 
-    /** Parses the arguments. May block to read help text from the class path. */
-    static CommandLine read(List<String> arguments) {
+    private static CommandLine readForServer(List<String> arguments, Set<String> commands) {
         if (!arguments.isEmpty() && arguments.getFirst().equals("demo")) {
             return new Demo(arguments.subList(1, arguments.size()));
         }
@@ -81,7 +85,7 @@ public sealed interface CommandLine {
             return new Dev(arguments.subList(1, arguments.size()));
         }
         if (arguments.contains("--help") || arguments.contains("-h")) {
-            return new Print(HelpText.settings());
+            return new Print(HelpText.help(commands));
         }
         if (arguments.contains("--version")) {
             return new Print(HelpText.version());

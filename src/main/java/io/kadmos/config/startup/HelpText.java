@@ -2,6 +2,7 @@ package io.kadmos.config.startup;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -16,10 +17,7 @@ final class HelpText {
             java -jar kadmos.jar [serve] [--name=value ...]   start one node
             java -jar kadmos.jar demo [--help]                start 5 to 64 nodes in one process, for local trials
             java -jar kadmos.jar dev [-- COMMAND]             start an empty node for an application's tests
-            java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete, txn,
-                                                              list, watch, lock, history, revert, usage, backup,
-                                                              restore, can-stop, drain, remove-node, recover, init,
-                                                              token, login, whoami, completion
+            java -jar kadmos.jar COMMAND [--help]             run one of the client commands below
             java -jar kadmos.jar --help                       print this help
             java -jar kadmos.jar --version                    print the version
 
@@ -28,6 +26,9 @@ final class HelpText {
 
             Settings can also be environment variables (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)
             or entries in an application.yml. Spring Boot's settings apply too. See docs/reference/configuration.md.
+
+            Client commands:
+
             """;
 
     /** One line of a description, wrapped at a space so that the help fits into 100 columns. */
@@ -42,12 +43,13 @@ final class HelpText {
 
     private HelpText() {}
 
-    /** The settings of Kadmos and those of Spring Boot that operators change, with their defaults. */
-    static String settings() {
+    /** The commands, and the settings of Kadmos and those of Spring Boot that operators change, with their defaults. */
+    static String help(Set<String> commands) {
         Map<String, String> defaults = SettingNames.defaults();
         List<SettingMetadata> described = SettingMetadata.read().stream()
                 .filter(each -> !each.isRemoved() && defaults.containsKey(each.name())).toList();
-        return USAGE + section("Kadmos settings", described, defaults, "kadmos.")
+        return USAGE + wrapped(String.join(", ", commands))
+                + section("Kadmos settings", described, defaults, "kadmos.")
                 + section("Spring Boot server settings", described, defaults, "server.")
                 + section("Spring Boot management server settings", described, defaults, "management.server.");
     }
@@ -67,7 +69,10 @@ final class HelpText {
     private static String description(SettingMetadata setting) {
         String range = setting.range().map(each -> " Must be " + each + ".").orElse("");
         String summary = OWN_DESCRIPTIONS.getOrDefault(setting.name(), setting.summary());
-        return LINE.matcher(summary + range).results().map(line -> "      " + line.group(1) + "\n")
-                .collect(Collectors.joining());
+        return wrapped(summary + range);
+    }
+
+    private static String wrapped(String text) {
+        return LINE.matcher(text).results().map(line -> "      " + line.group(1) + "\n").collect(Collectors.joining());
     }
 }

@@ -9,6 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.cli.Cli;
+
 final class CommandLineTest {
 
     @ParameterizedTest
@@ -35,7 +37,7 @@ final class CommandLineTest {
         assertThat(refusal("--kadmos.peer.seeds=a:1", "--kadmos.peer.Seeds=b:1")).contains("with commas");
         assertThat(refusal("--kadmos.peer.seeds=a:1", "--kadmos.peer.seeds[0]=b:1")).contains("is given twice");
         assertThat(refusal("--kadmos.peer.seeds[0]=b:1", "--kadmos.peer.seeds=a:1")).contains("is given twice");
-        assertThat(CommandLine.read(List.of("--kadmos.peer.seeds[0]=a:1", "--kadmos.peer.seeds[1]=b:1")))
+        assertThat(read(List.of("--kadmos.peer.seeds[0]=a:1", "--kadmos.peer.seeds[1]=b:1")))
                 .isEqualTo(new CommandLine.OneNode());
     }
 
@@ -46,12 +48,12 @@ final class CommandLineTest {
 
     @Test
     void startsNodes() {
-        assertThat(CommandLine.read(List.of())).isEqualTo(new CommandLine.OneNode());
+        assertThat(read(List.of())).isEqualTo(new CommandLine.OneNode());
         assertThat(
-                CommandLine.read(List.of("--kadmos.node.name=a", "--server.port=0", "--debug", "--kadmos.peer.seeds=")))
+                read(List.of("--kadmos.node.name=a", "--server.port=0", "--debug", "--kadmos.peer.seeds=")))
                 .isEqualTo(new CommandLine.OneNode());
-        assertThat(CommandLine.read(List.of("--local-cluster"))).isEqualTo(new CommandLine.Local(List.of()));
-        assertThat(CommandLine.read(List.of("--local-cluster", "--debug")))
+        assertThat(read(List.of("--local-cluster"))).isEqualTo(new CommandLine.Local(List.of()));
+        assertThat(read(List.of("--local-cluster", "--debug")))
                 .isEqualTo(new CommandLine.Local(List.of("--debug")));
         assertThat(CommandLine.read(List.of("demo", "--help"), Set.of("get")))
                 .isEqualTo(new CommandLine.Demo(List.of("--help")));
@@ -62,7 +64,7 @@ final class CommandLineTest {
             "--debug --debug", "--kadmos.peer.seeds=a:1 --kadmos.peer.seeds=b:1",
             "--spring.profiles.active=a --spring.profiles.active=b"})
     void startsDespiteArgumentsThatLoseNoSetting(String arguments) {
-        assertThat(CommandLine.read(List.of(arguments.split(" ", -1)))).isEqualTo(new CommandLine.OneNode());
+        assertThat(read(List.of(arguments.split(" ", -1)))).isEqualTo(new CommandLine.OneNode());
     }
 
     @ParameterizedTest
@@ -90,7 +92,7 @@ final class CommandLineTest {
     @ParameterizedTest
     @ValueSource(strings = {"--help", "-h"})
     void printsEverySettingWithDefaultAndDescription(String word) {
-        assertThat(CommandLine.read(List.of("--kadmos.node.nme=x", word)))
+        assertThat(read(List.of("--kadmos.node.nme=x", word)))
                 .isInstanceOfSatisfying(CommandLine.Print.class, print -> {
                     assertThat(print.text()).contains("--kadmos.node.data-dir=./data\n", "--server.port=8080\n",
                             "--management.server.port=9080\n", "--kadmos.cluster.initial-members=\n");
@@ -102,11 +104,23 @@ final class CommandLineTest {
 
     @Test
     void printsTheVersion() {
-        assertThat(CommandLine.read(List.of("--version"))).isInstanceOfSatisfying(CommandLine.Print.class,
+        assertThat(read(List.of("--version"))).isInstanceOfSatisfying(CommandLine.Print.class,
                 print -> assertThat(print.text()).startsWith("Kadmos ").hasLineCount(1));
     }
 
+    @Test
+    void listsEveryCommandInTheHelp() {
+        assertThat(read(List.of("--help"))).isInstanceOfSatisfying(CommandLine.Print.class, print -> {
+            String usage = print.text().substring(0, print.text().indexOf("Kadmos settings"));
+            assertThat(usage.split("[\\s,]+")).containsAll(Cli.commands()).contains("[serve]", "demo", "dev");
+        });
+    }
+
+    private static CommandLine read(List<String> arguments) {
+        return CommandLine.read(arguments, Cli.commands());
+    }
+
     private static String refusal(String... arguments) {
-        return CommandLine.read(List.of(arguments)) instanceof CommandLine.Refuse(String line) ? line : "understood";
+        return read(List.of(arguments)) instanceof CommandLine.Refuse(String line) ? line : "understood";
     }
 }
