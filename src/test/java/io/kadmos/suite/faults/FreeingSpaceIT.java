@@ -21,6 +21,8 @@ final class FreeingSpaceIT {
 
     private static final String VALUE = "x".repeat(50_000);
     private static final String HOLDER = "{\"ID\":\"me\",\"Info\":\"" + VALUE + "\"}";
+    private static final int VOLUME_MEBIBYTES = 96;
+    private static final int BALLAST_BYTES = (VOLUME_MEBIBYTES << 20) / 5;
     private static final int FREE_BYTES = 8 << 20;
 
     private record Freeing(String key, String method, String path, String body) {}
@@ -35,7 +37,7 @@ final class FreeingSpaceIT {
 
     @Test
     void eachSucceedsAndRecognizesItsRepetition(@TempDir Path directory) throws Exception {
-        try (TestVolume volume = TestVolume.inMemory(directory, 96);
+        try (TestVolume volume = TestVolume.inMemory(directory, VOLUME_MEBIBYTES);
                 RunningGateway node = RunningGateway.start("--kadmos.storage.engine=rocksdb",
                         "--kadmos.node.data-dir=" + directory, "--kadmos.node.name=alone")) {
             assertThat(node.send("MKCOL", "/dav/folder", "").statusCode()).isEqualTo(201);
@@ -44,6 +46,9 @@ final class FreeingSpaceIT {
                         .statusCode()).isIn(200, 201);
             }
             assertThat(node.put("/kv/kept", VALUE).statusCode()).isEqualTo(201);
+            // A ballast that is still growing would take the space that the next step has just measured.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> directory.resolve("kadmos.ballast").toFile().length() >= BALLAST_BYTES);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 Files.write(Files.createTempFile(directory, "neighbour", ""),
                         new byte[(int) Math.max(0, volume.freeBytes() - FREE_BYTES)]);
