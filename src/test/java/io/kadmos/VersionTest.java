@@ -20,7 +20,8 @@ final class VersionTest {
         String version = find("pom.xml", "<artifactId>kadmos</artifactId>\\s*<version>(.+)</version>");
 
         assertThat(version).matches("\\d+\\.\\d+\\.\\d+");
-        assertThat(CommandLine.read(List.of("--version"), Set.of())).isEqualTo(new CommandLine.Print("Kadmos " + version + "\n"));
+        assertThat(CommandLine.read(List.of("--version"), Set.of()))
+                .isEqualTo(new CommandLine.Print("Kadmos " + version + "\n"));
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^version: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/Chart.yaml", "(?m)^appVersion: (.+)")).isEqualTo(version);
         assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);

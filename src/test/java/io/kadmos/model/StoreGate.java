@@ -75,9 +75,10 @@ final class StoreGate {
     }
 
     private BackupSnapshot around(BackupSnapshot real) {
-        return proxy(BackupSnapshot.class, invocation -> List.of("list", "get").contains(invocation.getMethod().getName())
-                ? hold(real, invocation, List.of(), false)
-                : invoke(real, invocation));
+        return proxy(BackupSnapshot.class,
+                invocation -> List.of("list", "get").contains(invocation.getMethod().getName())
+                        ? hold(real, invocation, List.of(), false)
+                        : invoke(real, invocation));
     }
 
     private UploadHandle around(UploadHandle real, Key key) {

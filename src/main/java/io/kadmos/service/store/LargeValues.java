@@ -142,7 +142,8 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
     }
 
     /** Like the other {@code read}, for a whole large value of a snapshot. */
-    public void read(Requester requester, BackupSnapshot snapshot, Manifest manifest, ValueSink sink) throws IOException {
+    public void read(Requester requester, BackupSnapshot snapshot, Manifest manifest, ValueSink sink)
+            throws IOException {
         copy(new Chunks(requester, manifest, snapshot.download(manifest), 0, manifest.length()), sink);
     }
 

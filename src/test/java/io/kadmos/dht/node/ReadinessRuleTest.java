@@ -77,9 +77,11 @@ class ReadinessRuleTest {
     void anotherSecretIsNamedWhileItKeepsTheNodeAlone() {
         assertThat(ReadinessRule.judge(bootstrapped(FINE), true, ALONE, Optional.empty(), true).reason())
                 .isEqualTo(Reason.AUTH_MISMATCH);
-        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, THREE_OF_FOUR, Optional.empty(), true).isReady()).isTrue();
-        assertThat(ReadinessRule.judge(blank(List.of("b"), Optional.empty()), true, THREE_OF_FOUR, Optional.empty(), true)
-                .message())
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, THREE_OF_FOUR, Optional.empty(), true).isReady())
+                .isTrue();
+        assertThat(
+                ReadinessRule.judge(blank(List.of("b"), Optional.empty()), true, THREE_OF_FOUR, Optional.empty(), true)
+                        .message())
                 .contains("kadmos.cluster.secret");
     }
 

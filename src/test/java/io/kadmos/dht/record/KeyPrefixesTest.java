@@ -28,7 +28,8 @@ class KeyPrefixesTest {
 
     @Test
     void keepsTheMaximumNumberOfPrefixesUnchanged() {
-        List<String> most = IntStream.range(0, KeyPrefixes.MAX_PREFIXES).mapToObj(i -> "locks/%02d".formatted(i)).toList();
+        List<String> most = IntStream.range(0, KeyPrefixes.MAX_PREFIXES).mapToObj(i -> "locks/%02d".formatted(i))
+                .toList();
         assertThat(covering(most.stream()).prefixes()).containsExactlyElementsOf(
                 most.stream().map(KeyPrefixesTest::bytes).toList());
     }

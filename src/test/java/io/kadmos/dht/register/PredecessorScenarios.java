@@ -68,7 +68,8 @@ public final class PredecessorScenarios {
     public static Optional<Boolean> lockReplaced(long seed) {
         PredecessorScenarios run = new PredecessorScenarios(seed);
         RegisterClient other = run.script.b.gateway();
-        boolean hasHappened = run.succeeds(run.gateway, new TakeTransactionLock(FIRST, 1, TakeTransactionLock.Intent.PUT, false))
+        boolean hasHappened = run.succeeds(run.gateway,
+                new TakeTransactionLock(FIRST, 1, TakeTransactionLock.Intent.PUT, false))
                 && run.succeeds(other, new ReleaseTransactionLock(FIRST, null))
                 && run.succeeds(other, new TakeTransactionLock(SECOND, 2, TakeTransactionLock.Intent.PUT, false))
                 && run.succeeds(run.gateway, new ReleaseTransactionLock(SECOND, null));

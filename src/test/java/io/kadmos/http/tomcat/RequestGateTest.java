@@ -1,8 +1,8 @@
 package io.kadmos.http.tomcat;
 
+import static io.kadmos.http.tomcat.RequestGate.MAX_RUNNING;
 import static io.kadmos.http.tomcat.RequestGate.MAX_TURN;
 import static io.kadmos.http.tomcat.RequestGate.MAX_WAIT;
-import static io.kadmos.http.tomcat.RequestGate.MAX_RUNNING;
 import static io.kadmos.http.tomcat.RequestGate.MIN_TURN;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -82,7 +82,8 @@ final class LineReaderTest {
 
     @Test
     void limitsWhiteSpaceBetweenLines() {
-        assertThatThrownBy(() -> next(reader(stream(" ".repeat(2 * MAX_LINE_BYTES))))).hasMessageContaining("white space");
+        assertThatThrownBy(() -> next(reader(stream(" ".repeat(2 * MAX_LINE_BYTES)))))
+                .hasMessageContaining("white space");
     }
 
     private @Nullable String next(LineReader lines) {

@@ -121,7 +121,8 @@ public final class LockResolver implements LockHandler {
                 done.accept(new Ending.Failed(deadline.hasPassed() ? NotApplied.Reason.CONFLICT : reason));
             case State.Absent() -> unlock(key, new ReleaseTransactionLock(lock.transaction(), null), deadline, done);
             case State.Committed(var keys) -> unlock(key,
-                    new ReleaseTransactionLock(lock.transaction(), keys.getOrDefault(key, Optional.empty()).orElse(null)),
+                    new ReleaseTransactionLock(lock.transaction(),
+                            keys.getOrDefault(key, Optional.empty()).orElse(null)),
                     deadline, done);
         }
     }
@@ -145,7 +146,8 @@ public final class LockResolver implements LockHandler {
         switch (state) {
             case State.Open _, State.Unreadable _ -> unlocked.run();
             case State.Absent() -> Parallel.forEach(List.copyOf(locked), CONCURRENCY,
-                    (key, ended) -> unlock(key, new ReleaseTransactionLock(transaction, null), deadline, _ -> ended.run()),
+                    (key, ended) -> unlock(key, new ReleaseTransactionLock(transaction, null), deadline,
+                            _ -> ended.run()),
                     unlocked);
             case State.Committed(var keys) -> apply(transaction, keys, deadline, unlocked);
         }

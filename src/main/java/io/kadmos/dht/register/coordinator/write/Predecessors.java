@@ -52,7 +52,9 @@ public final class Predecessors {
             return null;
         }
         forget(key);
-        boolean follows = entry.record().lock() != null ? next instanceof ReleaseTransactionLock : next instanceof Write;
+        boolean follows = entry.record().lock() != null
+                ? next instanceof ReleaseTransactionLock
+                : next instanceof Write;
         return follows && loop.uptime().minus(entry.since()).compareTo(MAX_AGE) < 0 ? entry.record() : null;
     }
 

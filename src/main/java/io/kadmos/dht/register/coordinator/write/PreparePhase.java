@@ -64,7 +64,8 @@ final class PreparePhase {
         if (!isNearOnly) {
             return;
         }
-        if (!(result instanceof CallResult.Responded(Response.Promised promise, _)) || !shortcuts.queuedWrites().isEmpty()) {
+        if (!(result instanceof CallResult.Responded(Response.Promised promise, _))
+                || !shortcuts.queuedWrites().isEmpty()) {
             askOthers();
             return;
         }

@@ -59,6 +59,7 @@ final class SharedRound {
         for (Write write : shortcuts.queuedWrites()) {
             write.recordedResult().ifPresent(result -> results.putIfAbsent(write, result));
         }
-        results.forEach((write, result) -> shortcuts.endQueued(write, new Ending.Succeeded(result, durable, replicas, null)));
+        results.forEach(
+                (write, result) -> shortcuts.endQueued(write, new Ending.Succeeded(result, durable, replicas, null)));
     }
 }

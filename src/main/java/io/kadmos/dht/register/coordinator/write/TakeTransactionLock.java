@@ -17,8 +17,8 @@ import io.kadmos.dht.register.coordinator.round.ReplicaValue;
 
 /**
  * Puts the lock of a transaction on a key, and returns the key's value (protocol.md X1). It can be repeated after any
- * failure. The write history cannot change under the lock, so this operation prepares the history for one more write, and
- * every gateway can then apply that write with the same result. Event loop only.
+ * failure. The write history cannot change under the lock, so this operation prepares the history for one more write,
+ * and every gateway can then apply that write with the same result. Event loop only.
  */
 public final class TakeTransactionLock implements RegisterOperation {
 

@@ -67,7 +67,8 @@ public final class EarlyCases {
     public static Optional<Boolean> unlockedAtOneMember(long seed) {
         StoredRecord old = record(1, "old");
         StoredRecord locked = new StoredRecord(old.header().lockedBy(version(9), seed), old.body());
-        return Optional.of(new ReleaseTransactionLock(version(9), null).decide(promises(held(record(2, "new")), held(locked)),
-                ballot(3), TIME) instanceof Decision.Resolution);
+        return Optional
+                .of(new ReleaseTransactionLock(version(9), null).decide(promises(held(record(2, "new")), held(locked)),
+                        ballot(3), TIME) instanceof Decision.Resolution);
     }
 }

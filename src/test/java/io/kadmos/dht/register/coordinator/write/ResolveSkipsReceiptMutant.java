@@ -11,7 +11,8 @@ final class ResolveSkipsReceiptMutant {
 
     private ResolveSkipsReceiptMutant() {}
 
-    static @Nullable AppliedOp unrecordedEviction(TakeTransactionLock operation, WriteHistory history, TrustedTime now) {
+    static @Nullable AppliedOp unrecordedEviction(TakeTransactionLock operation, WriteHistory history,
+            TrustedTime now) {
         return null;
     }
 }
