@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,8 @@ import io.kadmos.service.store.RetryPolicy;
 
 /**
  * Streams a backup into the cluster, writing each key independently and with its expiry. Keys before a malformed line
- * stay written. Small keys are first tried in {@link ImportGroups groups}. One thread reads and counts; the writes run
- * on other threads.
+ * stay written. Small keys are first tried in {@link ImportGroups groups}. One thread reads; the writes run on other
+ * threads.
  */
 public final class Import {
 
@@ -115,14 +116,15 @@ public final class Import {
     /** The number of keys by outcome. */
     public static final class Tally {
 
-        private long imported;
+        /** Counted by the writing threads, because a denial discards the results of the tasks that are in flight. */
+        private final AtomicLong imported = new AtomicLong();
         private long skipped;
         private long failed;
         private @Nullable String firstFailure;
         private @Nullable End end;
 
         public long imported() {
-            return imported;
+            return imported.get();
         }
 
         public long skipped() {
@@ -140,7 +142,7 @@ public final class Import {
 
         /** Whether no key was reached. */
         boolean isEmpty() {
-            return imported + skipped + failed == 0;
+            return imported() + skipped + failed == 0;
         }
 
         /** The reason why the first failed key was not written. */
@@ -150,9 +152,8 @@ public final class Import {
 
         private void count(Ending ending) {
             switch (ending) {
-                case Ending.Imported() -> imported++;
+                case Ending.Imported _, Ending.Omitted _ -> {}
                 case Ending.Skipped() -> skipped++;
-                case Ending.Omitted() -> {}
                 case Ending.Failed(var why) -> {
                     failed++;
                     firstFailure = firstFailure == null ? why : firstFailure;
@@ -208,7 +209,6 @@ public final class Import {
             case Ending ending -> tally.count(ending);
             case Tried(var created, var others) -> {
                 groups.ended(created + others.size(), created);
-                tally.imported += created;
                 others.forEach(tally::count);
             }
         }
@@ -240,12 +240,12 @@ public final class Import {
     private Tried write(ImportGroups.Group group) throws IOException, InterruptedException {
         List<Entry> entries = group.await();
         Set<Key> created = create(entries, group.memoryBytes());
+        List<Entry> left = entries.stream().filter(entry -> !created.contains(entry.key())).toList();
+        tally.imported.addAndGet(entries.size() - left.size());
         List<Ending> others = new ArrayList<>();
         try (Pipeline<Ending> writes = new Pipeline<>(MAX_IN_FLIGHT, others::add)) {
-            for (Entry entry : entries) {
-                if (!created.contains(entry.key())) {
-                    writes.add(() -> write(entry));
-                }
+            for (Entry entry : left) {
+                writes.add(() -> write(entry));
             }
             writes.finish();
         }
@@ -356,9 +356,12 @@ public final class Import {
         return OperationIds.hash(rules.name(), "IMPORT", key);
     }
 
-    private static Ending ending(WriteOutcome outcome, OpId op) {
+    private Ending ending(WriteOutcome outcome, OpId op) {
         return switch (outcome) {
-            case Written _ -> new Ending.Imported();
+            case Written _ -> {
+                tally.imported.incrementAndGet();
+                yield new Ending.Imported();
+            }
             case PreconditionFailed _ -> new Ending.Skipped();
             case Refused _ -> throw new IllegalStateException("an import must not apply an update function");
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);

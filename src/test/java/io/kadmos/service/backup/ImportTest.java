@@ -145,6 +145,25 @@ final class ImportTest {
         assertThat(written).hasSizeLessThan(20_000);
     }
 
+    @Test
+    void countsTheKeysThatWereStoredBeforeADenial() {
+        Import.Target groups = grouping(key -> !key.text().equals("k0"));
+        Import running = running(new Import.Target() {
+            @Override
+            public WriteOutcome write(Key key, Mutation mutation) {
+                throw new Problem(Problem.Kind.FORBIDDEN, "the token was revoked");
+            }
+
+            @Override
+            public Collection<Key> createAll(Map<Key, Mutation> puts, int bytes) {
+                return groups.createAll(puts, bytes);
+            }
+        }, Duration.ZERO);
+        assertThatThrownBy(() -> running.read(lines(HEADER + entries(1_000) + "{\"keys\":1000}"), _ -> {}))
+                .isInstanceOf(Problem.class).hasMessageContaining("revoked");
+        assertTally(running, grouped.size() - 1, 0, 0);
+    }
+
     private Import.Target grouping(Predicate<Key> isNew) {
         return new Import.Target() {
             @Override
