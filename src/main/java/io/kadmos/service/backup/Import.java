@@ -198,7 +198,6 @@ public final class Import {
             try {
                 readKeys(lines, writes);
             } finally {
-                groups.completeOpenGroup();
                 writes.finish();
             }
         }
@@ -231,7 +230,7 @@ public final class Import {
     private void add(Entry entry, Pipeline<Result> writes) throws IOException {
         int groupWeight = Math.max(ImportGroups.MAX_MEMORY_BYTES,
                 values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS);
-        if (!groups.offer(entry, group -> writes.add(groupWeight, () -> write(group)))) {
+        if (!groups.offer(entry, group -> writes.add(groupWeight, () -> write(group), group::complete))) {
             writes.add(weight(entry), () -> write(entry));
         }
     }

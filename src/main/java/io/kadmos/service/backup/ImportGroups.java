@@ -55,7 +55,8 @@ final class ImportGroups {
             return true;
         }
 
-        private synchronized void complete() {
+        /** Takes no more keys, so that the group can be written. */
+        synchronized void complete() {
             completed.countDown();
         }
 
@@ -96,13 +97,6 @@ final class ImportGroups {
         open.add(entry);
         starter.start(open);
         return true;
-    }
-
-    /** Completes the open group, because no more keys follow. */
-    void completeOpenGroup() {
-        if (open != null) {
-            open.complete();
-        }
     }
 
     /** Records how many of its keys a group has created. */

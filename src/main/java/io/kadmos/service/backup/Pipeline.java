@@ -25,7 +25,7 @@ final class Pipeline<T> implements AutoCloseable {
     private final Sink<T> sink;
     private int freeWeight;
 
-    private record Running<T>(Future<T> result, int weight) {}
+    private record Running<T>(Future<T> result, int weight, Runnable beforeWait) {}
 
     /** A pipeline with a limit on the total weight of concurrent tasks. */
     Pipeline(int maxWeight, Sink<T> sink) {
@@ -56,8 +56,18 @@ final class Pipeline<T> implements AutoCloseable {
      * @throws Problem of an earlier task
      */
     void add(int weight, Callable<T> task) throws IOException {
+        add(weight, task, () -> {});
+    }
+
+    /**
+     * Starts a task that waits for more input from the caller.
+     *
+     * @param endInput runs before the caller waits for this task, and so can provide no more input
+     * @throws Problem of an earlier task
+     */
+    void add(int weight, Callable<T> task, Runnable endInput) throws IOException {
         reserve(weight);
-        inFlight.add(new Running<>(threads.submit(task), weight));
+        inFlight.add(new Running<>(threads.submit(task), weight, endInput));
     }
 
     /**
@@ -67,7 +77,7 @@ final class Pipeline<T> implements AutoCloseable {
      */
     void addResult(T result) throws IOException {
         reserve(1);
-        inFlight.add(new Running<>(CompletableFuture.completedFuture(result), 1));
+        inFlight.add(new Running<>(CompletableFuture.completedFuture(result), 1, () -> {}));
     }
 
     private void reserve(int weight) throws IOException {
@@ -104,6 +114,7 @@ final class Pipeline<T> implements AutoCloseable {
     private void takeOldest() throws IOException {
         Running<T> oldest = inFlight.remove();
         freeWeight += oldest.weight;
+        oldest.beforeWait.run();
         try {
             sink.take(oldest.result.get());
         } catch (InterruptedException e) {
