@@ -17,6 +17,7 @@ record BulkWriter(List<Integer> ports, int clients) {
 
     private static final int CLIENTS = 6;
     private static final int LINES = 500;
+    private static final int ETCD_PUTS = 128;
     private static final int ATTEMPTS = 20;
     private static final int VALUE_BYTES = 100;
     private static final int FIRST_ERROR = 300;
@@ -36,6 +37,15 @@ record BulkWriter(List<Integer> ports, int clients) {
                 .mapToLong(i -> (long) SlotSpace.DEFAULT.slotOf(Key.of(Session.name(i)).id()).index() * to + i)
                 .sorted().mapToInt(position -> (int) (position % to)).toArray();
         batches(keys.length, i -> line(Session.name(keys[i]), keys[i]));
+    }
+
+    /** Writes the small values of {@link Session} to etcd, in transactions of the largest size that it allows. */
+    void putIntoEtcd(LoadOptions options) throws InterruptedException {
+        send(Math.ceilDiv(options.keys(), ETCD_PUTS), batch -> new Store.Request("POST", "/v3/kv/txn", IntStream
+                .range(batch * ETCD_PUTS, Math.min(options.keys(), (batch + 1) * ETCD_PUTS))
+                .mapToObj(key -> Store.ETCD.put(Session.name(key), Session.value(key, options)).body())
+                .map(put -> "{\"requestPut\":" + new String(put, StandardCharsets.US_ASCII) + "}")
+                .collect(Collectors.joining(",", "{\"success\":[", "]}")).getBytes(StandardCharsets.US_ASCII)));
     }
 
     private static String line(String key, int value) {

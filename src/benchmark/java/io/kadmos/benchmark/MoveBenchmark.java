@@ -175,11 +175,13 @@ public final class MoveBenchmark {
     }
 
     static void fill(Nodes nodes, LoadOptions options) throws InterruptedException {
-        if (options.valueBytes() <= MAX_BATCHED_BYTES) {
-            new Load(nodes.ports(), options).fill();
-        } else {
+        if (options.valueBytes() > MAX_BATCHED_BYTES) {
             new BulkWriter(nodes.ports(), FILLING_CONNECTIONS).send(options.keys(),
                     key -> options.store().put(Session.name(key), Session.value(key, options)));
+        } else if (options.store().isKadmos()) {
+            new Load(nodes.ports(), options).fill();
+        } else {
+            new BulkWriter(nodes.ports(), FILLING_CONNECTIONS).putIntoEtcd(options);
         }
     }
 
