@@ -16,6 +16,8 @@ import io.kadmos.dht.message.Request.ListSegments;
 import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Request.PreCopy;
 import io.kadmos.dht.message.Request.ScanRecords;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -43,6 +45,16 @@ class PreCopyProgressTest {
         trio.pass(ofSeconds(1));
         assertThat(preCopies.pending()).isZero();
         assertThat(progress.status(0).keys()).isEqualTo(handover.slots.size());
+    }
+
+    /** The node would otherwise report that data is moving, for up to two minutes after a move has ended. */
+    @Test
+    void anUnfinishedPreCopyIsNotPendingAfterItsSlotHasBeenDecided() {
+        preCopySlotsOf(1);
+        Configuration first = new Configuration(1, List.of(handover.giver.member));
+        handover.joiner.context.table().learn(SLOT,
+                new ConfigurationTransition(first, new Configuration(2, List.of(trio.third.member))));
+        assertThat(preCopies.pending()).isEqualTo(handover.slots.size() - 1);
     }
 
     @Test
