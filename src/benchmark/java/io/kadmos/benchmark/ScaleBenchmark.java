@@ -30,7 +30,8 @@ import io.kadmos.dht.record.SlotSpace;
  * {@code fill}, {@code generate} and {@code restore} (of a generated backup, which is faster), {@code fill-large COUNT}
  * (values of 50 MB), {@code fill-dense}, {@code fill-folders}, {@code folders ROUNDS}, {@code idle SECONDS},
  * {@code cpu ROUNDS}, {@code restart}, {@code replace}, {@code list PREFIX}, {@code backup}, {@code evict},
- * {@code join} and {@code drain}.
+ * {@code join} and {@code drain}. The word {@code stop} ends the run, because Maven does not pass on the end of the
+ * input.
  */
 public final class ScaleBenchmark {
 
@@ -68,7 +69,7 @@ public final class ScaleBenchmark {
         LoadOptions options = LoadOptions.parse(Arrays.copyOfRange(arguments, 1, arguments.length)).getFirst();
         ScaleBenchmark benchmark = new ScaleBenchmark(options, Files.createDirectories(Path.of(arguments[0])));
         try (Scanner steps = new Scanner(System.in, StandardCharsets.UTF_8)) {
-            while (steps.hasNext()) {
+            while (steps.hasNext() && !steps.hasNext("stop")) {
                 String step = steps.next();
                 long startNanos = System.nanoTime();
                 benchmark.run(step, steps);
