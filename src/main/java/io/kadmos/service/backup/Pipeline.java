@@ -93,6 +93,7 @@ final class Pipeline<T> implements AutoCloseable {
      * @throws Problem of one of them
      */
     void finish() throws IOException {
+        inFlight.forEach(task -> task.beforeWait.run());
         while (!inFlight.isEmpty()) {
             takeOldest();
         }

@@ -24,4 +24,16 @@ final class PipelineTest {
             assertThat(results).containsExactly(true);
         }
     }
+
+    @Test
+    void endsTheInputOfAllTasksBeforeItWaitsForTheFirst() throws IOException {
+        CountDownLatch input = new CountDownLatch(1);
+        List<Boolean> results = new ArrayList<>();
+        try (Pipeline<Boolean> pipeline = new Pipeline<>(2, results::add)) {
+            pipeline.add(() -> input.await(20, TimeUnit.SECONDS));
+            pipeline.add(1, () -> true, input::countDown);
+            pipeline.finish();
+        }
+        assertThat(results).containsExactly(true, true);
+    }
 }
