@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,8 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +66,6 @@ public final class Import {
     private final ImportGroups groups = new ImportGroups();
     /** Shared by all single writes, including those of the keys that a group has not created. */
     private final Semaphore singleWrites = new Semaphore(MAX_IN_FLIGHT);
-    /** The single writes that have failed, which the tally counts only when their tasks have ended. */
-    private final AtomicInteger failedWrites = new AtomicInteger();
 
     Import(Rules rules, Target target, Uploads uploads, RetryPolicy retries, int values, InstantSource clock) {
         this.rules = rules;
@@ -113,25 +108,27 @@ public final class Import {
         WriteOutcome write(Key key, int length, InputStream value, Supplier<Commit> commit) throws IOException;
     }
 
-    /** The number of keys by outcome. */
+    /**
+     * The number of keys by outcome. The writing threads count, because a denial discards the results of the tasks
+     * that are in flight.
+     */
     public static final class Tally {
 
-        /** Counted by the writing threads, because a denial discards the results of the tasks that are in flight. */
-        private final AtomicLong imported = new AtomicLong();
+        private long imported;
         private long skipped;
         private long failed;
         private @Nullable String firstFailure;
         private @Nullable End end;
 
-        public long imported() {
-            return imported.get();
+        public synchronized long imported() {
+            return imported;
         }
 
-        public long skipped() {
+        public synchronized long skipped() {
             return skipped;
         }
 
-        public long failed() {
+        public synchronized long failed() {
             return failed;
         }
 
@@ -141,32 +138,38 @@ public final class Import {
         }
 
         /** Whether no key was reached. */
-        boolean isEmpty() {
-            return imported() + skipped + failed == 0;
+        synchronized boolean isEmpty() {
+            return imported + skipped + failed == 0;
         }
 
         /** The reason why the first failed key was not written. */
-        Optional<String> firstFailure() {
+        synchronized Optional<String> firstFailure() {
             return Optional.ofNullable(firstFailure);
         }
 
-        private void count(Ending ending) {
+        private synchronized void countImported(int keys) {
+            imported += keys;
+        }
+
+        private synchronized Ending count(Ending ending) {
             switch (ending) {
-                case Ending.Imported _, Ending.Omitted _ -> {}
+                case Ending.Imported() -> imported++;
                 case Ending.Skipped() -> skipped++;
                 case Ending.Failed(var why) -> {
                     failed++;
                     firstFailure = firstFailure == null ? why : firstFailure;
                 }
+                case Ending.Omitted() -> {}
             }
+            return ending;
         }
     }
 
     /** The outcome of a task. */
     private sealed interface Result {}
 
-    /** The outcome of a group: how many keys it has created, and what has become of each other key. */
-    private record Tried(int created, List<Ending> others) implements Result {}
+    /** The outcome of a group: how many of its keys it has created. */
+    private record Tried(int keys, int created) implements Result {}
 
     /** The outcome of one key. */
     private sealed interface Ending extends Result {
@@ -194,7 +197,7 @@ public final class Import {
      */
     void read(BackupReader lines, Consumer<Header> beforeWrites) throws IOException {
         beforeWrites.accept((Header) Objects.requireNonNull(lines.next()));
-        try (Pipeline<Result> writes = new Pipeline<>(values * Body.MAX_VALUE_BYTES, this::take)) {
+        try (Pipeline<Result> writes = Pipeline.forWrites(values * Body.MAX_VALUE_BYTES, this::take)) {
             try {
                 readKeys(lines, writes);
             } finally {
@@ -204,17 +207,13 @@ public final class Import {
     }
 
     private void take(Result result) {
-        switch (result) {
-            case Ending ending -> tally.count(ending);
-            case Tried(var created, var others) -> {
-                groups.ended(created + others.size(), created);
-                others.forEach(tally::count);
-            }
+        if (result instanceof Tried(var keys, var created)) {
+            groups.ended(keys, created);
         }
     }
 
     private void readKeys(BackupReader lines, Pipeline<Result> writes) throws IOException {
-        for (BackupLine line = lines.next(); line != null && tally.failed < MAX_FAILURES; line = lines.next()) {
+        for (BackupLine line = lines.next(); line != null && tally.failed() < MAX_FAILURES; line = lines.next()) {
             if (line instanceof Entry entry) {
                 checkExpiry(entry.expiresAt(), lines);
                 add(entry, writes);
@@ -240,15 +239,14 @@ public final class Import {
         List<Entry> entries = group.await();
         Set<Key> created = create(entries, group.memoryBytes());
         List<Entry> left = entries.stream().filter(entry -> !created.contains(entry.key())).toList();
-        tally.imported.addAndGet(entries.size() - left.size());
-        List<Ending> others = new ArrayList<>();
-        try (Pipeline<Ending> writes = new Pipeline<>(MAX_IN_FLIGHT, others::add)) {
+        tally.countImported(entries.size() - left.size());
+        try (Pipeline<Ending> writes = Pipeline.forWrites(MAX_IN_FLIGHT, _ -> {})) {
             for (Entry entry : left) {
                 writes.add(() -> write(entry));
             }
             writes.finish();
         }
-        return new Tried(entries.size() - others.size(), others);
+        return new Tried(entries.size(), entries.size() - left.size());
     }
 
     private Set<Key> create(List<Entry> entries, int bytes) {
@@ -327,18 +325,21 @@ public final class Import {
     private Ending write(Entry entry) throws InterruptedException {
         singleWrites.acquire();
         try {
-            return failedWrites.get() >= MAX_FAILURES
-                    ? new Ending.Omitted()
-                    : retries.retry(() -> putOf(entry).map(put -> ending(target.write(entry.key(), put), put.op()))
-                            .orElseGet(Ending.Skipped::new));
+            return tally.count(tally.failed() >= MAX_FAILURES ? new Ending.Omitted() : writeWithRetries(entry));
+        } finally {
+            singleWrites.release();
+        }
+    }
+
+    private Ending writeWithRetries(Entry entry) throws InterruptedException {
+        try {
+            return retries.retry(() -> putOf(entry).map(put -> ending(target.write(entry.key(), put), put.op()))
+                    .orElseGet(Ending.Skipped::new));
         } catch (Problem problem) {
             if (problem.isDenial()) {
                 throw problem;
             }
-            failedWrites.incrementAndGet();
             return new Ending.Failed(String.valueOf(problem.getMessage()));
-        } finally {
-            singleWrites.release();
         }
     }
 
@@ -355,12 +356,9 @@ public final class Import {
         return OperationIds.hash(rules.name(), "IMPORT", key);
     }
 
-    private Ending ending(WriteOutcome outcome, OpId op) {
+    private static Ending ending(WriteOutcome outcome, OpId op) {
         return switch (outcome) {
-            case Written _ -> {
-                tally.imported.incrementAndGet();
-                yield new Ending.Imported();
-            }
+            case Written _ -> new Ending.Imported();
             case PreconditionFailed _ -> new Ending.Skipped();
             case Refused _ -> throw new IllegalStateException("an import must not apply an update function");
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);

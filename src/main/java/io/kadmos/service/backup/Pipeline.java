@@ -23,14 +23,25 @@ final class Pipeline<T> implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Queue<Running<T>> inFlight = new ArrayDeque<>();
     private final Sink<T> sink;
+    private final boolean interruptsOnClose;
     private int freeWeight;
 
     private record Running<T>(Future<T> result, int weight, Runnable beforeWait) {}
 
     /** A pipeline with a limit on the total weight of concurrent tasks. */
     Pipeline(int maxWeight, Sink<T> sink) {
+        this(maxWeight, sink, true);
+    }
+
+    private Pipeline(int maxWeight, Sink<T> sink, boolean interruptsOnClose) {
         this.freeWeight = maxWeight;
         this.sink = sink;
+        this.interruptsOnClose = interruptsOnClose;
+    }
+
+    /** A pipeline that lets its tasks end when it is closed, because an interrupted write may still be applied. */
+    static <T> Pipeline<T> forWrites(int maxWeight, Sink<T> sink) {
+        return new Pipeline<>(maxWeight, sink, false);
     }
 
     /** Takes the results. */
@@ -99,10 +110,12 @@ final class Pipeline<T> implements AutoCloseable {
         }
     }
 
-    /** Interrupts the tasks that are under way, and waits for their end. */
+    /** Interrupts the tasks that are under way, unless they are {@link #forWrites writes}, and waits for their end. */
     @Override
     public void close() {
-        threads.shutdownNow();
+        if (interruptsOnClose) {
+            threads.shutdownNow();
+        }
         threads.close();
     }
 

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -162,6 +163,28 @@ final class ImportTest {
         assertThatThrownBy(() -> running.read(lines(HEADER + entries(1_000) + "{\"keys\":1000}"), _ -> {}))
                 .isInstanceOf(Problem.class).hasMessageContaining("revoked");
         assertTally(running, grouped.size() - 1, 0, 0);
+    }
+
+    @Test
+    void countsTheWritesThatEndAfterADenial() {
+        CountDownLatch started = new CountDownLatch(3);
+        Import running = running((key, mutation) -> {
+            started.countDown();
+            try {
+                started.await();
+                if (key.text().equals("denied")) {
+                    throw new Problem(Problem.Kind.FORBIDDEN, "the token was revoked");
+                }
+                Thread.sleep(200);
+            } catch (InterruptedException _) {
+                throw Pipeline.interrupted();
+            }
+            return key.text().equals("exists") ? new PreconditionFailed(Optional.empty()) : write(key, mutation);
+        }, Duration.ZERO);
+        String keys = entry("denied", "") + entry("exists", "") + entry("new", "");
+        assertThatThrownBy(() -> running.read(lines(HEADER + keys + "{\"keys\":3}"), _ -> {}))
+                .isInstanceOf(Problem.class).hasMessageContaining("revoked");
+        assertTally(running, 1, 1, 0);
     }
 
     private Import.Target grouping(Predicate<Key> isNew) {
