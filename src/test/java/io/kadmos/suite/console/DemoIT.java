@@ -182,8 +182,12 @@ final class DemoIT {
                 eventually().until(() -> load.acknowledgedWrites() > writes
                         && !demo.node(1, "/cluster/nodes", name).path("state").asString("").equals("active"));
             }
-            eventually().until(() -> victims.stream().noneMatch(name -> holdsSlots(demo, name))
-                    && demo.json(1, "/cluster").at("/slots/underReplicated").asInt() == 0);
+            eventually().untilAsserted(() -> {
+                JsonNode slots = demo.json(1, "/cluster").path("slots");
+                assertThat(victims).as("stopped nodes, with the slots %s", slots)
+                        .noneMatch(name -> holdsSlots(demo, name));
+                assertThat(slots.path("underReplicated").asInt()).as("under-replicated of %s", slots).isZero();
+            });
             load.stop();
             assertThat(load.lost()).isEmpty();
             assertThat(load.history().violations()).isEmpty();
