@@ -24,7 +24,6 @@ import io.kadmos.dht.node.NodeStatus.Peer;
 import io.kadmos.dht.node.Placement;
 import io.kadmos.dht.node.ReadReport;
 import io.kadmos.dht.node.Readiness;
-import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
@@ -35,6 +34,7 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.status.DrainStatus;
 import io.kadmos.dht.status.ReplicationStatus;
 import io.kadmos.dht.status.RoutingReport;
+import io.kadmos.dht.status.SlotActivity;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -89,10 +89,6 @@ public final class ClusterService {
     /** Whether this node has probably bootstrapped by mistake, and so lacks the keys of its former cluster. */
     public boolean isOfOtherCluster() {
         return calls.await(node.readiness()).reason() == Readiness.Reason.OTHER_CLUSTER;
-    }
-
-    public List<ConfigurationTransition> configurations() {
-        return calls.await(node.configurations());
     }
 
     /** Those of the nodes that respond within the deadline. Sends a request that every version understands. */
@@ -183,7 +179,8 @@ public final class ClusterService {
         Peer target = nodes.stream().filter(node -> node.name().equals(name)).findFirst()
                 .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND,
                         "\"node\" must be the name of a node in /cluster/nodes"));
-        return StopCheck.of(target, nodes, configurations(), status.replicationFactor(),
+        List<SlotActivity> slots = calls.await(node.slotActivity(responding, call), call);
+        return StopCheck.of(target, nodes, slots, status.replicationFactor(),
                 node -> responding.contains(node.id()) && !isLeaving.test(node.name()));
     }
 }

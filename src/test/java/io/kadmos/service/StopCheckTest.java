@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.status.SlotActivity;
 
 /** Checks the stop of node a. Each letter is a node; a capital letter is that node with a disk that it has lost. */
 final class StopCheckTest {
@@ -46,8 +49,7 @@ final class StopCheckTest {
             """)
     void aStopIsSafeIfEverySlotWithAMajorityKeepsIt(String slots, String down, String leaving, int atRisk,
             boolean waitingHelps, String waitingFor) {
-        StopCheck check = check(Stream.of(slots.split(" "))
-                .map(members -> new ConfigurationTransition(null, configuration(0, members))).toList(), down, leaving);
+        StopCheck check = check(Stream.of(slots.split(" ")).map(StopCheckTest::unchanged).toList(), down, leaving);
 
         assertThat(check.safe()).isEqualTo(atRisk == 0);
         assertThat(check.slotsAtRisk()).isEqualTo(atRisk);
@@ -55,17 +57,57 @@ final class StopCheckTest {
         assertThat(String.join("", check.waitingFor())).isEqualTo(waitingFor);
     }
 
-    @Test
-    void aStateTransferNeedsAMajorityOfThePreviousReplicas() {
-        var replacing = List.of(new ConfigurationTransition(configuration(0, "abc"), configuration(1, "abd")));
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # members,  active, down, leaving, safe,  waiting for
+            abc>abd,    '',     '',   '',      true,  ''
+            abc>abd,    '',     c,    '',      false, c
+            abc>abd,    a,      c,    '',      false, c
+            abc>abd,    b,      c,    '',      true,  ''
+            abc>abd,    d,      c,    '',      true,  ''
+            abc>bcd,    '',     c,    '',      false, c
+            abc>bcd,    d,      c,    '',      true,  ''
+            abc>bcd,    b,      '',   b,       false, b
+            bce>abd,    a,      ce,   '',      false, ce
+            bce>abd,    '',     ce,   '',      true,  ''
+            abd>abc,    a,      bc,   '',      true,  ''
+            abc>abd,    ab,     '',   '',      false, ''
+            abc>abd,    abd,    c,    '',      true,  ''
+            ab>abc,     '',     '',   '',      true,  ''
+            a>b,        '',     '',   '',      false, ''
+            a>b,        b,      '',   '',      true,  ''
+            """)
+    void aMovingSlotKeepsItsActiveMajorityAndItsSources(String members, String active,
+            String down, String leaving, boolean safe, String waitingFor) {
+        String[] epochs = members.split(">", -1);
+        var transition = new ConfigurationTransition(configuration(0, epochs[0]), configuration(1, epochs[1]));
 
-        assertThat(check(replacing, "c", "").waitingFor()).containsExactly("c");
-        assertThat(check(replacing, "", "").safe()).isTrue();
+        StopCheck check = check(List.of(new SlotActivity(transition, nodes(active), false)), down, leaving);
+
+        assertThat(check.safe()).isEqualTo(safe);
+        assertThat(check.waitingHelps()).isEqualTo(!safe);
+        assertThat(String.join("", check.waitingFor())).isEqualTo(waitingFor);
+    }
+
+    @Test
+    void theStateTransferOfARecoveryNeedsAllSurvivors() {
+        var recovery = new ConfigurationTransition(configuration(1, "abc"), configuration(9, "abc"));
+
+        assertThat(check(List.of(new SlotActivity(recovery, Set.of(), false)), "", "").safe()).isFalse();
+        assertThat(check(List.of(new SlotActivity(recovery, nodes("b"), false)), "", "").safe()).isTrue();
+    }
+
+    @Test
+    void aSlotWhoseNewestMembersAreUnknownIsAtRisk() {
+        StopCheck check = check(List.of(new SlotActivity(unchanged("bcd").transition(), Set.of(), true)), "", "");
+
+        assertThat(check.safe()).isFalse();
+        assertThat(check.waitingHelps()).isTrue();
     }
 
     @Test
     void waitingHelpsOnlyIfASlotWithTwoReplicasCanGetAThird() {
-        var slots = List.of(new ConfigurationTransition(null, configuration(0, "ab")));
+        var slots = List.of(unchanged("ab"));
         Peer a = node('a', NodeState.ACTIVE, 1);
         Peer b = node('b', NodeState.ACTIVE, 0);
         List<Peer> growing = List.of(a, b, node('c', NodeState.ACTIVE, 1));
@@ -77,11 +119,19 @@ final class StopCheckTest {
                 .noneMatch(third -> StopCheck.of(a, List.of(a, b, third), slots, 3, _ -> true).waitingHelps());
     }
 
-    private static StopCheck check(List<ConfigurationTransition> slots, String down, String leaving) {
+    private static StopCheck check(List<SlotActivity> slots, String down, String leaving) {
         List<Peer> nodes = "abcde".chars()
                 .mapToObj(name -> node(name, down.indexOf(name) < 0 ? NodeState.ACTIVE : NodeState.SUSPECT, 1))
                 .toList();
         return StopCheck.of(nodes.getFirst(), nodes, slots, 3, node -> !leaving.contains(node.name()));
+    }
+
+    private static SlotActivity unchanged(String members) {
+        return new SlotActivity(new ConfigurationTransition(null, configuration(0, members)), nodes(members), false);
+    }
+
+    private static Set<Id> nodes(String letters) {
+        return letters.chars().mapToObj(letter -> member(letter).node()).collect(Collectors.toSet());
     }
 
     private static Peer node(int name, NodeState state, long freeBytes) {

@@ -154,7 +154,12 @@ final class SlotParts {
 
     /** Asks the node of a member for newer configurations. */
     void compareConfigurations(Member member) {
-        membership.contact(member.node()).ifPresent(contact -> gossip.ask(contact, () -> {}));
+        compareConfigurations(member, () -> {});
+    }
+
+    /** As above. Runs {@code compared} only if that node responds. */
+    void compareConfigurations(Member member, Runnable compared) {
+        membership.contact(member.node()).ifPresent(contact -> gossip.ask(contact, compared));
     }
 
     /** The number of slots whose next epoch this node lacks the disk space to begin. */

@@ -1,5 +1,6 @@
 package io.kadmos.dht.record;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,12 @@ public record ConfigurationTransition(@Nullable Configuration previous, Configur
      */
     public boolean isOfRecovery() {
         return previous != null && epoch() != previous.epoch() + 1;
+    }
+
+    /** How many of the previous members a state transfer needs while no member is active (protocol.md T1, V4). */
+    public int sourcesNeeded() {
+        Configuration sources = Objects.requireNonNull(previous);
+        return isOfRecovery() ? sources.members().size() : sources.half();
     }
 
     /**

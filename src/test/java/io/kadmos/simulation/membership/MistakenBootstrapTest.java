@@ -22,6 +22,7 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.dht.status.SlotActivity;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Cluster;
 import io.kadmos.simulation.cluster.Machine;
@@ -123,7 +124,7 @@ final class MistakenBootstrapTest {
                     .recover(new RecoveryOrder(Set.of(four.machine(0).member()), RecoveryOrder.Intent.FORCE_REMOVE)));
         }
         four.pass(Duration.ofMinutes(3));
-        assertThat(four.join(four.machine(1).node().orElseThrow().configurations()))
+        assertThat(knownSlots(four, four.machine(1).node().orElseThrow()))
                 .noneMatch(slot -> slot.current().contains(four.machine(0).member()));
         Machine wiped = loneNode(four);
         wiped.boot(four.machine(0).endpoint());
@@ -162,13 +163,17 @@ final class MistakenBootstrapTest {
     /** Tombstones make every slot begin a new epoch, whose previous members are the present ones (protocol.md G4). */
     private void renewAllEpochs(Machine machine) {
         Node node = machine.node().orElseThrow();
-        List<ConfigurationTransition> before = scenario.join(node.configurations());
+        List<ConfigurationTransition> before = knownSlots(scenario, node);
         for (int i = 0; i < 200; i++) {
             scenario.join(node.write(Key.of("key-" + i), scenario.mutation(new Effect.Delete()), CALL));
         }
         scenario.pass(Duration.ofMinutes(3));
-        assertThat(scenario.join(node.configurations())).zipSatisfy(before,
+        assertThat(knownSlots(scenario, node)).zipSatisfy(before,
                 (now, then) -> assertThat(now.current().epoch()).isGreaterThan(then.current().epoch()));
+    }
+
+    private static List<ConfigurationTransition> knownSlots(Scenario nodes, Node node) {
+        return nodes.join(node.slotActivity(Set.of(), CALL)).stream().map(SlotActivity::transition).toList();
     }
 
     private static void drain(Scenario nodes, int machine) {

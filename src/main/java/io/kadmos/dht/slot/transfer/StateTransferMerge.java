@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,7 +18,6 @@ import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 
 /**
@@ -65,12 +63,6 @@ final class StateTransferMerge {
         this.sealing = Votes.of(previous.members(), sources);
         boolean areAllNeeded = sources == previous.members().size();
         this.readable = areAllNeeded ? 1 : previous.half();
-    }
-
-    /** How many members of the previous epoch must list their pages. */
-    static int sourcesOf(ConfigurationTransition transition) {
-        Configuration previous = Objects.requireNonNull(transition.previous());
-        return transition.isOfRecovery() ? previous.members().size() : previous.half();
     }
 
     /** A row that survives, and the member that has it. */

@@ -57,7 +57,7 @@ public record StateTransferTrial(SlotTransition target, Member receiver, List<Me
     private Optional<Merged> merge(Map<Member, Response> pages) {
         ConfigurationTransition transition = target.transition();
         StateTransferMerge merge = new StateTransferMerge(receiver, Objects.requireNonNull(transition.previous()),
-                StateTransferMerge.sourcesOf(transition));
+                transition.sourcesNeeded());
         for (Map.Entry<Member, Response> page : pages.entrySet()) {
             Optional<Merged> merged = merge.add(page.getKey(), (StateTransferPage) page.getValue());
             if (merged.isPresent()) {

@@ -120,7 +120,7 @@ public final class StateTransfers {
         List<Member> members = Stream.concat(previous.members().stream(), transition.current().members().stream())
                 .distinct().toList();
         SlotTransition reported = new SlotTransition(slot, transition);
-        int needed = StateTransferMerge.sourcesOf(transition);
+        int needed = transition.sourcesNeeded();
         TransferPlan plan = new TransferPlan(members, previous, needed,
                 after -> new ListStateTransfer(reported, after, after != null && running <= MAX_RUNNING_LONG),
                 () -> isNeeded(slot) && isStill(slot, transition));
