@@ -33,7 +33,7 @@ import io.kadmos.testing.load.Phase;
 final class ReleaseUpgradeIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final List<String> NAMES = List.of("alice", "bob", "carol");
+    private static final List<String> NAMES = ReleasedCluster.NAMES;
     /** Values above 1 MiB are stored in chunks, which the load does not cover. */
     private static final int LARGE_BYTES = 1_500_000;
     private static final String POLICIES = "policies: [{prefix: once/, write-once: true}]";
@@ -78,6 +78,42 @@ final class ReleaseUpgradeIT {
             assertThat(withPolicies).contains("\"access\"");
             await("the import of a backup with policies").atMost(TIMEOUT)
                     .until(() -> cluster.nodes().getFirst().post("/cluster/import", withPolicies).statusCode() == 200);
+            restartALoneSurvivor(cluster, current);
+        }
+    }
+
+    /** The previous release lacks transactions, large values and stored policies there until it meets this one. */
+    @Test
+    void aClusterWithoutAnyOptInUpgradesAndRollsBack() throws Exception {
+        Release previous = previousRelease();
+        Release current = new Release(ProcessNode.jar(), JavaCommand.forNode());
+        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
+            ReleasedCluster.unpack(cluster);
+            for (ProcessNode node : cluster.nodes()) {
+                previous.start(node);
+            }
+            for (ProcessNode node : cluster.nodes()) {
+                node.awaitReady();
+            }
+            ProcessNode first = cluster.nodes().getFirst();
+            await().atMost(TIMEOUT).until(() -> storePolicies(first).body().contains("stored-access-off"));
+            try (Phase phase = new Phase("upgrade and rollback without opt-ins", cluster);
+                    RetriedAdditions additions = new RetriedAdditions(cluster)) {
+                additions.awaitProgress();
+                restart(cluster, first, current);
+                await().atMost(TIMEOUT).until(() -> storePolicies(first).statusCode() == 200);
+                try (GuardedTransfers transfers = new GuardedTransfers(cluster)) {
+                    Runnable awaitProgress = () -> {
+                        awaitGuardedTransfers(cluster, transfers);
+                        additions.awaitProgress();
+                    };
+                    roll(cluster, current, awaitProgress);
+                    roll(cluster, previous, awaitProgress);
+                }
+                phase.end();
+            }
+            await().atMost(TIMEOUT).until(() -> first.get("key/349").body().equals("second"));
+            await().atMost(TIMEOUT).until(() -> first.put("once/a", "first") < 300);
             restartALoneSurvivor(cluster, current);
         }
     }
@@ -128,9 +164,9 @@ final class ReleaseUpgradeIT {
     }
 
     private static void haltInAGuardedTransaction(ProcessNode node, Path classes) throws Exception {
-        node.startWithClasses(classes, List.of("-D" + HaltAtCommit.TTL + "=PT1H"));
+        node.startWithClasses(classes, List.of());
         node.awaitReady();
-        await().atMost(TIMEOUT).until(() -> node.put("job", "old") < 300 && areGuardsOn(node));
+        await().atMost(TIMEOUT).until(() -> node.put("job", "old") < 300);
         String lease = await().atMost(TIMEOUT).until(() -> node.send(
                 node.request("/kv/leader?lease").method("LOCK", BodyPublishers.ofString("holder")),
                 BodyHandlers.discarding()).headers().firstValue("Kadmos-Lease"), Optional::isPresent).orElseThrow();
@@ -143,16 +179,8 @@ final class ReleaseUpgradeIT {
         assertThat(node.isRunning()).isFalse();
     }
 
-    private static boolean areGuardsOn(ProcessNode node) throws Exception {
-        return node.cluster("").path("features").valueStream().anyMatch(
-                feature -> feature.path("name").asString().equals("lease-guards") && feature.path("on").asBoolean());
-    }
-
     /** Both versions have guards and snapshots, so every mix of them must. */
     private static void awaitGuardedTransfers(ProcessCluster cluster, GuardedTransfers transfers) {
-        for (ProcessNode node : cluster.nodes()) {
-            await().atMost(TIMEOUT).until(() -> areGuardsOn(node));
-        }
         transfers.awaitProgress();
         assertThat(export(cluster.nodes().getFirst())).endsWith("{\"keys\":1,\"consistent\":true}\n");
     }
@@ -177,18 +205,22 @@ final class ReleaseUpgradeIT {
         await().atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
                 .until(() -> first.put("large", large) < 300);
         for (ProcessNode node : cluster.nodes()) {
-            assertThat(node.terminate()).isEqualTo(143);
-            ProcessNode other = cluster.running().getFirst();
-            await("a write without " + node.name()).atMost(TIMEOUT).until(() -> other.put("small", "x") < 300);
-            release.start(node);
-            node.awaitReady();
-            cluster.awaitState(node.name(), "active");
+            restart(cluster, node, release);
             afterEach.run();
         }
         await("the large value").atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
                 .until(() -> first.get("large").body().equals(large));
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(first.cluster("/nodes").get("nodes").values())
                 .map(node -> node.get("version").asString()).hasSameSizeAs(NAMES).containsOnly(release.version()));
+    }
+
+    private static void restart(ProcessCluster cluster, ProcessNode node, Release release) throws Exception {
+        assertThat(node.terminate()).isEqualTo(143);
+        ProcessNode other = cluster.running().getFirst();
+        await("a write without " + node.name()).atMost(TIMEOUT).until(() -> other.put("small", "x") < 300);
+        release.start(node);
+        node.awaitReady();
+        cluster.awaitState(node.name(), "active");
     }
 
     record Release(Path jar, JavaCommand java) {

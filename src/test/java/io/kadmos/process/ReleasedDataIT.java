@@ -49,6 +49,7 @@ import io.kadmos.testing.ReleasedFiles;
 final class ReleasedDataIT {
 
     private static final Path RELEASES = Path.of("src/test/resources/releases");
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String POLICIES = "policies.yaml";
     private static final String RESULT = "transaction-result.json";
     /** An import removes this mark. */
@@ -82,7 +83,7 @@ final class ReleasedDataIT {
     void theDataDirectoryOpensWhole(Path release) throws Exception {
         ProcessNode node = node("alice", release);
         unzip(release.resolve("data.zip"), node.data());
-        String identity = Files.readString(node.data().resolve("identity"));
+        String disk = Files.readAllLines(node.data().resolve("identity")).get(4);
         Map<String, ObjectNode> expected = entries(backup(release));
         try (AutoCloseable _ = node::kill) {
             node.start();
@@ -102,7 +103,8 @@ final class ReleasedDataIT {
             if (expected.containsKey("keyed-counter")) { // since 0.6.0
                 new ReleasedValues(node).verifyIdempotencyRecords();
             }
-            assertThat(node.data().resolve("identity")).hasContent(identity);
+            verifyNeedsNoOptIn(node);
+            assertThat(node.data().resolve("identity")).content().contains("\nformat=5\n", disk);
         }
     }
 
@@ -183,62 +185,38 @@ final class ReleasedDataIT {
         }
     }
 
+    /** The upgrade after a stop of all nodes. One of them has missed the last writes. */
     @Test
-    void anOlderDataDirectoryStoresPoliciesOnlyAfterTheOptIn() throws Exception {
-        unzip(RELEASES.resolve("0.6.0/data.zip"), directory.resolve("data"));
-        String policies = "policies: [{prefix: releases/, write-once: true}]";
-        try (RunningGateway node = RunningGateway.start(onDisk())) {
-            assertThat(node.put("/cluster/policies", policies).body()).contains("stored-access-off");
-            assertThat(directory.resolve("data/identity")).content().contains("\nformat=4\n");
-        }
-        try (RunningGateway node = RunningGateway.start(onDisk("--kadmos.storage.access=on"))) {
-            await().atMost(Duration.ofMinutes(3))
-                    .until(() -> node.put("/cluster/policies", policies).statusCode() == 200);
-            assertThat(directory.resolve("data/identity")).content().contains("\nformat=5\n");
-            assertThat(node.put("/kv/releases/1.0", "changed").statusCode()).isEqualTo(409);
+    void theDirectoriesOfThreeNodesOpenWhole() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, ReleasedCluster.NAMES,
+                ProcessCluster.LONG_DEADLINE)) {
+            ReleasedCluster.unpack(cluster);
+            for (ProcessNode node : cluster.nodes()) {
+                node.start();
+            }
+            for (ProcessNode node : cluster.nodes()) {
+                node.awaitReady();
+            }
+            Map<String, ObjectNode> expected = entries(backup(ReleasedCluster.FIXTURE));
+            for (ProcessNode node : cluster.nodes()) {
+                await().atMost(TIMEOUT).untilAsserted(
+                        () -> assertThat(export(node)).hasSizeGreaterThan(100).isEqualTo(expected));
+            }
+            verifyNeedsNoOptIn(cluster.nodes().getFirst());
         }
     }
 
-    /** Older versions open a directory only if its identity file says {@code format=1}. */
-    @ParameterizedTest
-    @MethodSource("releasesBeforeValueFiles")
-    void theDataDirectoryKeepsItsFormatUntilTheOptIn(Path release) throws Exception {
-        ProcessNode node = new ProcessNode(directory.resolve("alice"), FreePorts.draw(), SETTINGS);
-        unzip(release.resolve("data.zip"), node.data());
-        Path identity = node.data().resolve("identity");
-        String released = Files.readString(identity);
-        String value = "v".repeat(300_000);
-        try (AutoCloseable _ = node::kill) {
-            node.start();
-            node.awaitReady();
-            assertThat(node.put("before", value)).isEqualTo(201);
-            assertThat(identity).hasContent(released);
-            node.kill();
-
-            node.start(List.of("-Dkadmos.limits.max-value-bytes=2MB"));
-            if (released.contains("\nformat=1\n")) {
-                node.awaitOutput("large-values is now on permanently");
-            }
-            node.awaitReady();
-            assertThat(node.put("after", value)).isEqualTo(201);
-            assertThat(identity).content().contains("\nformat=2\n");
-            node.kill();
-            assertThat(node.data().resolve("db/values")).doesNotExist();
-
-            node.start(List.of("-Dkadmos.storage.value-files=on"));
-            node.awaitOutput("value-files is now on permanently");
-            node.awaitReady();
-            assertThat(node.put("in-file", value)).isEqualTo(201);
-            assertThat(identity).content().contains("\nformat=3\n");
-            assertThat(node.data().resolve("db/values")).isNotEmptyDirectory();
-            node.kill();
-
-            node.start();
-            node.awaitReady();
-            assertThat(node.cluster("").at("/features/0/on").asBoolean()).isTrue();
-            assertThat(List.of(node.get("before").body(), node.get("after").body(), node.get("in-file").body()))
-                    .containsOnly(value);
-        }
+    private static void verifyNeedsNoOptIn(ProcessNode node) {
+        String large = "v".repeat(1_500_000);
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(node.put("new/large", large)).isIn(201, 204);
+            assertThat(node.get("new/large").body().equals(large)).isTrue();
+            assertThat(node.post("/txn", """
+                    {"then":[{"put":"new/a","text":"1"},{"put":"new/b","text":"1"}]}""").statusCode()).isEqualTo(200);
+            assertThat(node.send(node.request("/cluster/policies?replaceFiles&prune")
+                    .PUT(BodyPublishers.ofString("policies: [{prefix: new/once/, write-once: true}]")))).isEqualTo(200);
+        });
+        assertThat(node.data().resolve("db/values")).isNotEmptyDirectory();
     }
 
     /** The settings with which a node in this process opens the unpacked data directory. */
@@ -312,7 +290,7 @@ final class ReleasedDataIT {
         return Instant.parse(entry.path("expiresAt").asString("9999-01-01T00:00:00Z"));
     }
 
-    private static void unzip(Path archive, Path target) throws IOException {
+    static void unzip(Path archive, Path target) throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(archive)) {
             FileSystemUtils.copyRecursively(zip.getPath("/"), target);
         }
