@@ -85,12 +85,12 @@ public final class Key implements Comparable<Key> {
         return true;
     }
 
-    /** The key of a write's idempotency record, which names its slot. Versions before 0.7.0 misplace such a key. */
+    /** The key of a write's idempotency record, which names its slot. */
     public static Key idempotencyRecord(String write, IdPrefix slot) {
         return of(SLOT_NAMED + HEX.toLowHexDigit(slot.bits() - 1) + HEX.toHexDigits((short) slot.value()) + write);
     }
 
-    /** The key of a write's idempotency record in a cluster that an older version has bootstrapped. */
+    /** The key of a write's idempotency record in a cluster without slot prefixes (protocol.md U2). */
     public static Key searchIdempotencyRecord(String write, IdPrefix slot) {
         return withSuffix(INTERNAL + write, slot);
     }

@@ -14,10 +14,12 @@ sealed interface HandshakeResult {
     /**
      * Another node responded at its endpoint and is in the address book.
      *
+     * @param asked the address at which it responded, which the address book may not prefer
      * @param isNews whether the node was unknown, or known with another address, state or incarnation
      * @param wallMillis the node's wall clock when it responded, in milliseconds since 1970
      */
-    record Met(Peer peer, boolean isNews, long wallMillis, Duration roundTrip) implements HandshakeResult {}
+    record Met(Peer peer, Endpoint asked, boolean isNews, long wallMillis,
+            Duration roundTrip) implements HandshakeResult {}
 
     /** A known node sent a handshake request with a new state. The request does not prove its address. */
     record Incoming(Peer peer) implements HandshakeResult {}
@@ -25,8 +27,8 @@ sealed interface HandshakeResult {
     /** Another node rejected this node's handshake, or has this node's name with another disk. */
     record Refused(Contact by, Disagrees refusal) implements HandshakeResult {}
 
-    /** Another node claims the name of a known node that still responds. */
-    record DuplicateName(Peer known) implements HandshakeResult {}
+    /** A process with another disk claims the name of this node, or of a known node that still responds. */
+    record DuplicateName(String name, Endpoint by) implements HandshakeResult {}
 
     /** Another process claims to be this node. */
     record Contested(Endpoint by) implements HandshakeResult {}
@@ -36,4 +38,7 @@ sealed interface HandshakeResult {
 
     /** This node itself responded at this endpoint. */
     record Ourselves(Endpoint endpoint) implements HandshakeResult {}
+
+    /** A node was rejected for its version, or is no longer rejected. */
+    record OldPeersChanged() implements HandshakeResult {}
 }

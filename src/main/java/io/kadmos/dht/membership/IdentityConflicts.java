@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.membership.peer.Moment;
+import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.dht.status.ForeignNode;
 
 /**
@@ -18,11 +21,17 @@ import io.kadmos.dht.status.ForeignNode;
  */
 final class IdentityConflicts {
 
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityConflicts.class);
     private static final int MAX_REFUSALS = 16;
     private static final int MAX_FOREIGN_NODES = 256;
     /** How long a conflict is reported after it was last seen. Handshakes are more frequent than this. */
     private static final Duration REMEMBERED_ENCOUNTER = Duration.ofMinutes(2);
 
+    private static final int MAX_DUPLICATES = 256;
+    /** A rejected process repeats its handshake every few seconds. It is reported for this long after one. */
+    private static final Duration REMEMBERED_DUPLICATE = Duration.ofSeconds(30);
+
+    private final String ownName;
     private final Supplier<Moment> now;
     /** The nodes that rejected this node because its name is taken, with their reasons, oldest first. */
     private final Map<Endpoint, String> refusals = new LinkedHashMap<>();
@@ -30,10 +39,13 @@ final class IdentityConflicts {
     private List<Endpoint> earlierRefusers = List.of();
     /** When each node of another cluster was last heard. */
     private final Map<ForeignNode, Moment> foreign = new LinkedHashMap<>();
+    /** When each process with the name of a running node was last heard. */
+    private final Map<DuplicateNode, Moment> duplicates = new LinkedHashMap<>();
     private @Nullable Encounter otherCluster;
     private @Nullable Encounter competitor;
 
-    IdentityConflicts(Supplier<Moment> now) {
+    IdentityConflicts(String ownName, Supplier<Moment> now) {
+        this.ownName = ownName;
         this.now = now;
     }
 
@@ -63,6 +75,7 @@ final class IdentityConflicts {
     void welcomed(Endpoint by) {
         refusals.remove(by);
         foreign.keySet().removeIf(node -> node.endpoint().equals(by));
+        duplicates.keySet().removeIf(node -> node.address().equals(by.toString()));
     }
 
     /** Records contact with another cluster of the same name. Returns the explanation if the node is new. */
@@ -79,10 +92,35 @@ final class IdentityConflicts {
         return foreign.entrySet().stream().filter(each -> isRecent(each.getValue())).map(Map.Entry::getKey).toList();
     }
 
+    /** Records that a process uses the name of a running node, and logs it once. */
+    void duplicate(String name, Endpoint where) {
+        if (remember(new DuplicateNode(name, where.toString()))) {
+            LOG.warn("another process has the name of a running node: name={} address={}", name, where);
+        }
+    }
+
+    /** Returns whether the process is new. */
+    private boolean remember(DuplicateNode node) {
+        forgetSilentDuplicates();
+        return (duplicates.size() < MAX_DUPLICATES || duplicates.containsKey(node))
+                && duplicates.put(node, now.get()) == null;
+    }
+
+    /** The processes that have recently used the name of a running node; none if this process is one of them. */
+    List<DuplicateNode> duplicateNodes() {
+        forgetSilentDuplicates();
+        return refusals.isEmpty() ? List.copyOf(duplicates.keySet()) : List.of();
+    }
+
+    private void forgetSilentDuplicates() {
+        duplicates.values().removeIf(heard -> now.get().since(heard).compareTo(REMEMBERED_DUPLICATE) >= 0);
+    }
+
     /** Records that another process claims to be this node. Returns the explanation if it is new. */
     Optional<String> competitor(Endpoint where) {
         String explanation = "another process claims to be this node, at " + where
                 + ": it has the same name, or a copy of this data directory; stop that process";
+        var _ = remember(new DuplicateNode(ownName, where.toString()));
         Encounter last = competitor;
         competitor = new Encounter(explanation, now.get());
         return ifChanged(last, explanation);

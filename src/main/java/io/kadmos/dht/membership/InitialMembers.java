@@ -27,4 +27,9 @@ record InitialMembers(LocalNode self, BootstrapPlan plan, Supplier<Optional<Boot
     public boolean isUrgent() {
         return bootstrapRecord.get().isEmpty();
     }
+
+    @Override
+    public boolean needsSeeds() {
+        return isUrgent() && plan.asksSeedsFirst() && plan.initialMembers().contains(self.nodeName());
+    }
 }

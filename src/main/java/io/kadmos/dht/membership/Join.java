@@ -3,8 +3,10 @@ package io.kadmos.dht.membership;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Contact;
@@ -18,6 +20,7 @@ import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.runtime.EventLoop.Timer;
+import io.kadmos.dht.runtime.Seeds;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /**
@@ -34,8 +37,8 @@ final class Join {
     /** Maximum number of seed addresses contacted in one attempt. */
     static final int MAX_SEEDS = 64;
     private static final int MAX_OWN_ENDPOINTS = 16;
-    /** How long seeds get to respond. A lonely node makes at least four attempts in this time. */
-    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(10);
+    /** How long a node that is its own only seed listens for former peers, which ping it twice in this time. */
+    private static final Duration LISTENING = Duration.ofSeconds(10);
 
     private final Id self;
     private final AddressBook book;
@@ -47,6 +50,8 @@ final class Join {
     private final Wanted wanted;
     /** Seed addresses that turned out to be this node's own. The set is never iterated. */
     private final Set<Endpoint> ownEndpoints = new HashSet<>();
+    /** The resolved seeds at which another node has responded since this start. The set is never iterated. */
+    private final Set<Endpoint> metSeeds = new HashSet<>();
 
     private Duration backoff;
     private boolean hasJoined;
@@ -77,6 +82,9 @@ final class Join {
 
         /** Whether the bootstrap cannot finish until all of them are known. */
         boolean isUrgent();
+
+        /** Whether the bootstrap cannot finish until all seeds have responded. */
+        boolean needsSeeds();
     }
 
     void start() {
@@ -104,11 +112,54 @@ final class Join {
         }
     }
 
-    /** Whether every seed has responded, or has had enough time to respond. */
-    boolean hasAskedSeeds() {
-        return (!resolvedSeeds.isEmpty() && resolvedSeeds.stream().allMatch(this::hasResponded))
-                || (firstResolvedAt != null
-                        && context.loop().uptime().minus(firstResolvedAt).compareTo(SEED_TIMEOUT) >= 0);
+    /** Records that another node has completed a handshake at this address. */
+    void met(Endpoint endpoint) {
+        if (resolvedSeeds.contains(endpoint)) {
+            metSeeds.add(endpoint);
+        }
+    }
+
+    /** Whether no seed is awaited, and no node has reported a cluster. */
+    boolean hasRuledOutCluster() {
+        return awaited().isEmpty() && book.peers().stream().allMatch(peer -> peer.introduction().clusterId() == null);
+    }
+
+    /** What a sole initial member must still wait for before it bootstraps (protocol.md F7), for operators. */
+    Optional<String> awaited() {
+        if (!wanted.needsSeeds()) {
+            return Optional.empty();
+        }
+        List<String> silent = Stream.concat(context.seeds().unresolved().stream(), resolvedSeeds.stream()
+                .filter(seed -> !hasEverResponded(seed) && !hasEverRespondedInOtherFamily(seed)).map(this::describe))
+                .toList();
+        if (!silent.isEmpty()) {
+            return Optional
+                    .of("waiting for the seeds " + String.join(", ", silent) + ", which may belong to an existing"
+                            + " cluster; start them, or remove them from kadmos.peer.seeds if the cluster is new");
+        }
+        if (firstResolvedAt == null) {
+            return Optional.of("resolving kadmos.peer.seeds");
+        }
+        return metSeeds.isEmpty() && context.loop().uptime().minus(firstResolvedAt).compareTo(LISTENING) < 0
+                ? Optional.of("this node is its own only seed, so it listens for " + LISTENING.toSeconds()
+                        + " seconds for the nodes of an existing cluster")
+                : Optional.empty();
+    }
+
+    private boolean hasEverResponded(Endpoint seed) {
+        return ownEndpoints.contains(seed) || metSeeds.contains(seed);
+    }
+
+    /** A name such as localhost has an IPv4 and an IPv6 address, and its node may listen on only one of them. */
+    private boolean hasEverRespondedInOtherFamily(Endpoint seed) {
+        Seeds seeds = context.seeds();
+        return resolvedSeeds.stream().anyMatch(other -> other.isIpv6() != seed.isIpv6()
+                && seeds.nameOf(other).equals(seeds.nameOf(seed)) && hasEverResponded(other));
+    }
+
+    private String describe(Endpoint seed) {
+        String name = context.seeds().nameOf(seed);
+        return name.equals(seed.toString()) ? name : name + " (" + seed.host() + ")";
     }
 
     private boolean hasResponded(Endpoint seed) {
@@ -117,7 +168,7 @@ final class Join {
 
     /** Whether this node hears from no other node, or does not know a node that the bootstrap needs. */
     private boolean isLonely() {
-        return book.heardCount() == 0 || (wanted.isUrgent() && !unknown().isEmpty());
+        return book.heardCount() == 0 || (wanted.isUrgent() && !unknown().isEmpty()) || awaited().isPresent();
     }
 
     private void discoverPeers() {
@@ -155,7 +206,11 @@ final class Join {
 
     private void contactSeeds(List<Endpoint> seeds) {
         resolvedSeeds = seeds.stream().distinct().limit(MAX_SEEDS).toList();
-        firstResolvedAt = firstResolvedAt == null ? context.loop().uptime() : firstResolvedAt;
+        metSeeds.retainAll(resolvedSeeds);
+        resolvedSeeds.stream().filter(book::isKnownAt).forEach(metSeeds::add);
+        if (firstResolvedAt == null && !resolvedSeeds.isEmpty()) {
+            firstResolvedAt = context.loop().uptime();
+        }
         resolvedSeeds.stream().filter(seed -> !hasResponded(seed))
                 .forEach(seed -> handshake.initiate(Contact.unidentified(seed)));
     }

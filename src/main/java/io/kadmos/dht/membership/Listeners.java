@@ -13,10 +13,11 @@ import io.kadmos.dht.record.BootstrapRecord;
  * @param conflict called with an explanation for operators on contact with another cluster of the same name
  * @param contested called once, with the other process's location, if another live process has this node's disk
  * @param entered called with a node that was discovered or has changed state
+ * @param oldPeersChanged called when {@link Membership#oldPeers} has changed
  */
 public record Listeners(Consumer<BootstrapRecord> bootstrapped, Consumer<String> conflict, Consumer<String> contested,
-        Consumer<Peer> entered) {
+        Consumer<Peer> entered, Runnable oldPeersChanged) {
 
     /** The listeners of a membership that has not started: they do nothing. */
-    static final Listeners NONE = new Listeners(bootstrapRecord -> {}, explanation -> {}, competitor -> {}, peer -> {});
+    static final Listeners NONE = new Listeners(_ -> {}, _ -> {}, _ -> {}, _ -> {}, () -> {});
 }

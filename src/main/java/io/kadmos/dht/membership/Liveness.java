@@ -47,6 +47,8 @@ final class Liveness {
     private static final int SUSPECT_INTERVALS = 4;
     /** After how many intervals a node that is heard anyway is pinged, so that its clock is measured. */
     private static final int HEARD_INTERVALS = 10;
+    /** In a large cluster, a handshake is repeated after about this many pings, so that its rate is limited too. */
+    private static final int PINGS_PER_HANDSHAKE = 10;
 
     private final AddressBook book;
     private final MembershipSettings settings;
@@ -135,6 +137,12 @@ final class Liveness {
     /** How much longer than one interval it takes to ping every node once; zero in a small cluster. */
     Duration delay() {
         return settings.pingInterval().multipliedBy(Math.max(0, book.size() - 1) / MAX_PINGS);
+    }
+
+    /** Whether the introduction of a node is so old that the handshake must be repeated. */
+    boolean isHandshakeDue(Peer peer) {
+        Duration maxAge = settings.introductionAge().plus(delay().multipliedBy(PINGS_PER_HANDSHAKE));
+        return context.now().since(peer.introduced()).compareTo(maxAge) >= 0;
     }
 
     private void tick() {

@@ -37,6 +37,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.Rpc;
 import io.kadmos.dht.rpc.SenderTrust;
+import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.dht.status.ForeignNode;
 
 /**
@@ -50,13 +51,10 @@ import io.kadmos.dht.status.ForeignNode;
 public final class Membership implements Rpc.Peers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
-    /** In a large cluster, a handshake is repeated after about this many pings, so that its rate is limited too. */
-    private static final int PINGS_PER_HANDSHAKE = 10;
 
     /** The other parts keep the initial value: only the advertised address changes, and this class announces it. */
     private LocalNode self;
     private final BootstrapPlan plan;
-    private final MembershipSettings settings;
     private final MembershipContext context;
     private final Consumer<NodeEvent> events;
 
@@ -83,11 +81,10 @@ public final class Membership implements Rpc.Peers {
             MembershipContext context, Consumer<NodeEvent> events) {
         this.self = self;
         this.plan = plan;
-        this.settings = settings;
         this.context = context;
         this.events = events;
         time = new ClusterTime(book, context::now, context.loop()::confirmSleep, context.otherMembers());
-        identityConflicts = new IdentityConflicts(context::now);
+        identityConflicts = new IdentityConflicts(self.nodeName(), context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
         cluster = new OwnCluster(self.clusterName(), book, table, time, identityConflicts,
                 explanation -> listeners.conflict().accept(explanation));
@@ -100,7 +97,8 @@ public final class Membership implements Rpc.Peers {
         join = new Join(self.id(), book, handshake, lookups, upkeep,
                 new Join.Context(context, settings, new InitialMembers(self, plan, this::bootstrapRecord)));
         bootstrap = new Bootstrap(self, plan, book, settings,
-                new Bootstrap.Context(context, this::introduction, this::decided, this::seedsKnowNoCluster));
+                new Bootstrap.Context(context, this::introduction, this::decided,
+                        () -> join.hasRuledOutCluster() && identityConflicts.nameTaken().isEmpty()));
         paths = new PathProbes(book, settings, context);
     }
 
@@ -209,16 +207,26 @@ public final class Membership implements Rpc.Peers {
         return identityConflicts.foreignNodes();
     }
 
+    /** The processes that have recently used the name of a running node; none if this process is no member. */
+    public List<DuplicateNode> duplicateNodes() {
+        return bootstrapRecord().isPresent() && !isContested ? identityConflicts.duplicateNodes() : List.of();
+    }
+
     /** Whether the process at this contact lost to another process with the same disk (protocol.md B8). */
     @Override
     public boolean hasLost(Contact contact) {
         return handshake.hasLost(contact);
     }
 
-    /** Whether the version of the process at this contact lacks a permanent feature that is on (protocol.md U4). */
+    /** Whether the version of the process at this contact is too old (protocol.md U4). It counts as heard. */
     @Override
-    public boolean isTooOld(Contact contact) {
-        return handshake.isTooOld(contact);
+    public boolean rejectsVersionOf(Contact contact) {
+        return handshake.versions().rejectsRequestOf(contact);
+    }
+
+    /** Names the running nodes whose version is too old, and the ways forward; empty if there are none. */
+    public Optional<String> oldPeers() {
+        return handshake.versions().oldPeers();
     }
 
     /** The address at which another node responded; empty if the node is unknown. Takes constant time. */
@@ -322,7 +330,7 @@ public final class Membership implements Rpc.Peers {
     /** The state of membership, for readiness and operators. */
     public MembershipStatus status() {
         return new MembershipStatus(bootstrap.bootstrapRecord().isPresent(), bootstrap.missing(),
-                bootstrap.disagreement(),
+                bootstrap.disagreement().or(join::awaited),
                 identityConflicts.nameTaken(), identityConflicts.recent(), skew(), time.isOutOfReach(), paths.narrow());
     }
 
@@ -364,12 +372,13 @@ public final class Membership implements Rpc.Peers {
             case HandshakeResult.Met met -> onHandshake(met);
             case HandshakeResult.Incoming(Peer peer) -> publishState(peer);
             case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
-            case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("duplicate node name peer={}", known.contact());
+            case HandshakeResult.DuplicateName(String name, Endpoint by) -> identityConflicts.duplicate(name, by);
             case HandshakeResult.OtherCluster(var from, var name, Id theirs) -> {
                 heardOtherCluster(from, name, theirs);
                 claims.claimIfMember(from);
             }
             case HandshakeResult.Contested(Endpoint by) -> identityConflicts.competitor(by).ifPresent(LOG::warn);
+            case HandshakeResult.OldPeersChanged() -> listeners.oldPeersChanged().run();
             case HandshakeResult.Ourselves(Endpoint endpoint) -> join.addOwnEndpoint(endpoint);
         }
     }
@@ -380,6 +389,8 @@ public final class Membership implements Rpc.Peers {
         time.reported(peer.id(), met.wallMillis(), met.roundTrip());
         liveness.onHandshake(peer);
         upkeep.responded(peer.contact());
+        join.met(met.asked());
+        bootstrap.met(peer);
         if (met.isNews()) {
             publishState(peer);
             join.onPeerResponded();
@@ -401,8 +412,7 @@ public final class Membership implements Rpc.Peers {
             }
             case Liveness.Event.Responded(Peer peer, Response.Pong pong, Duration roundTrip) -> {
                 time.reported(peer.id(), pong, roundTrip);
-                Duration maxAge = settings.introductionAge().plus(pingDelay().multipliedBy(PINGS_PER_HANDSHAKE));
-                if (context.now().since(peer.introduced()).compareTo(maxAge) >= 0) {
+                if (liveness.isHandshakeDue(peer)) {
                     handshake.initiate(peer.contact());
                 }
             }
@@ -427,11 +437,6 @@ public final class Membership implements Rpc.Peers {
                 && (state == NodeState.JOINING || identityConflicts.hasRefusedEarlier(by.endpoint()))) {
             identityConflicts.nameTaken(by.endpoint(), reason);
         }
-    }
-
-    private boolean seedsKnowNoCluster() {
-        return join.hasAskedSeeds() && identityConflicts.nameTaken().isEmpty()
-                && book.peers().stream().allMatch(peer -> peer.introduction().clusterId() == null);
     }
 
     private void decided(Bootstrap.Decision decision) {

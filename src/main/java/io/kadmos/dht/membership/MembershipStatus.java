@@ -10,7 +10,7 @@ import io.kadmos.dht.membership.clock.Skew;
  *
  * @param isBootstrapped whether this node has the bootstrap record of its cluster
  * @param missing the names of the initial members that the bootstrap waits for; empty after the bootstrap
- * @param disagreement which node rejects the bootstrap, and why; empty after the bootstrap
+ * @param disagreement which node rejects the bootstrap and why, or which seeds it waits for; empty after the bootstrap
  * @param nameTaken why other nodes reject this node: another live node has its name
  * @param encounter a recent conflict with another cluster of the same name or with a process that claims to be this
  *     node, and what to do about it

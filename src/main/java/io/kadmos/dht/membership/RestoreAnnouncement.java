@@ -23,7 +23,7 @@ final class RestoreAnnouncement {
     private final Duration deadline;
     private final Consumer<Boolean> done;
 
-    /** @param done receives whether all live nodes confirmed within the timeout; nodes before 0.3.0 never do */
+    /** @param done receives whether all live nodes confirmed within the timeout */
     RestoreAnnouncement(AddressBook book, Handshake handshake, MembershipContext context, Duration timeout,
             Consumer<Boolean> done) {
         this.book = book;

@@ -13,9 +13,9 @@ import io.kadmos.dht.id.Id;
  * configuration of epoch 1 is derived from it, so it is all that the initial members must agree on (protocol.md §9).
  *
  * @param members 1 to 255 distinct nodes, in ascending order of node ID
- * @param features the features that all initial members supported, which are on by default (protocol.md U2)
+ * @param flags what the bootstrapping version has fixed for this cluster (protocol.md U2)
  */
-public record BootstrapRecord(List<Member> members, int replicationFactor, SlotSpace slots, FeatureSet features) {
+public record BootstrapRecord(List<Member> members, int replicationFactor, SlotSpace slots, BootstrapFlags flags) {
 
     /** The epoch that a bootstrap record defines. */
     public static final int EPOCH = 1;
@@ -38,14 +38,14 @@ public record BootstrapRecord(List<Member> members, int replicationFactor, SlotS
         }
     }
 
-    /** The record of a cluster that was bootstrapped before version 0.3.0. */
+    /** A record without flags. */
     public BootstrapRecord(List<Member> members, int replicationFactor, SlotSpace slots) {
-        this(members, replicationFactor, slots, FeatureSet.NONE);
+        this(members, replicationFactor, slots, BootstrapFlags.NONE);
     }
 
-    /** This record with the features, which are sent and stored separately so that older versions can read the rest. */
-    public BootstrapRecord with(FeatureSet supported) {
-        return new BootstrapRecord(members, replicationFactor, slots, supported);
+    /** This record with its flags, which are sent and stored separately. */
+    public BootstrapRecord with(BootstrapFlags others) {
+        return new BootstrapRecord(members, replicationFactor, slots, others);
     }
 
     /** A slot's first configuration: the {@code replicationFactor} members closest to the slot's point. */
@@ -63,7 +63,7 @@ public record BootstrapRecord(List<Member> members, int replicationFactor, SlotS
         return new Configuration(EPOCH, closest);
     }
 
-    /** The cluster ID: the hash of the bootstrap record without its features, independent of the cluster name. */
+    /** The cluster ID: the hash of the bootstrap record without its flags, independent of the cluster name. */
     public Id clusterId() {
         ByteBuffer buffer = ByteBuffer.allocate(2 + members.size() * (Id.BYTES + 16));
         buffer.put((byte) replicationFactor).put((byte) slots.bits());

@@ -6,7 +6,7 @@ package io.kadmos.dht.record;
  * @param reclaimableBytes the part of the used bytes that belongs to replaced, deleted, expired or abandoned values
  * @param freeBytes how many more bytes fit before the node rejects writes
  * @param marginBytes how many bytes repair and state transfers may store beyond the free ones (protocol.md S1)
- * @param faults none in the report of a version before 0.7.0
+ * @param faults what the node cannot serve or repair
  */
 public record StorageReport(long usedBytes, long reclaimableBytes, long freeBytes, long marginBytes, Faults faults) {
 
@@ -42,7 +42,7 @@ public record StorageReport(long usedBytes, long reclaimableBytes, long freeByte
         }
     }
 
-    /** The same sizes with what version 0.7.0 has added to a report. */
+    /** The same sizes with the faults, which are sent separately. */
     public StorageReport with(long margin, Faults other) {
         return new StorageReport(usedBytes, reclaimableBytes, freeBytes, margin, other);
     }

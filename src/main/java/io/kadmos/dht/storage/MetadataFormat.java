@@ -11,7 +11,6 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
@@ -58,12 +57,12 @@ final class MetadataFormat {
         return new BootstrapRecord(members, replicationFactor, slots);
     }
 
-    static byte[] features(FeatureSet features) {
-        return ByteBuffer.allocate(Short.BYTES).putShort((short) features.bits()).array();
+    static byte[] bits(int bits) {
+        return ByteBuffer.allocate(Short.BYTES).putShort((short) bits).array();
     }
 
-    static FeatureSet readFeatures(ByteBuffer buffer) {
-        return new FeatureSet(Short.toUnsignedInt(buffer.getShort()));
+    static int readBits(ByteBuffer buffer) {
+        return Short.toUnsignedInt(buffer.getShort());
     }
 
     static byte[] slots(Set<Slot> slots) {

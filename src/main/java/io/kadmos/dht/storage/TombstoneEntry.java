@@ -12,7 +12,7 @@ import io.kadmos.dht.runtime.Disk.Edit;
 
 /**
  * The entry of a tombstone in the key index. If the tombstone is known to be chosen, a timestamp follows the summary
- * and hides the entry (protocol.md R33). Versions before 0.10.0 ignore the timestamp.
+ * and hides the entry (protocol.md R33).
  *
  * @param hiddenAt an HLC timestamp by which the tombstone was chosen; 0 if it may not be chosen
  */

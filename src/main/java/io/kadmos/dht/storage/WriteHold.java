@@ -2,6 +2,9 @@ package io.kadmos.dht.storage;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.runtime.Callbacks;
 
 /**
  * Delays the reports that batches are durable, while the nodes of a cluster take their snapshots (protocol.md K1). A
@@ -38,23 +41,16 @@ public final class WriteHold {
         report();
     }
 
-    /** Runs every callback even if one throws: a bug in one operation must not leave the others waiting. */
+    /** A callback may begin a new hold, so the limit is read before each one. */
     private void report() {
-        RuntimeException bug = null;
-        while (reported < limit && !delayed.isEmpty()) {
-            reported++;
-            try {
-                delayed.remove().run();
-            } catch (RuntimeException e) {
-                if (bug == null) {
-                    bug = e;
-                } else {
-                    bug.addSuppressed(e);
-                }
-            }
+        Callbacks.runAll(this::nextDue);
+    }
+
+    private @Nullable Runnable nextDue() {
+        if (reported >= limit || delayed.isEmpty()) {
+            return null;
         }
-        if (bug != null) {
-            throw bug;
-        }
+        reported++;
+        return delayed.remove();
     }
 }

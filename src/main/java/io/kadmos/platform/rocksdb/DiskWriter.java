@@ -3,6 +3,7 @@ package io.kadmos.platform.rocksdb;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -12,6 +13,7 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.kadmos.dht.runtime.Callbacks;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.EventLoop;
@@ -235,23 +237,9 @@ final class DiskWriter {
         return outOfSpace;
     }
 
-    /** Runs every callback even if one throws: a bug in one operation must not leave the others waiting for ever. */
     private static void runCallbacks(List<Job.Write> group) {
-        RuntimeException bug = null;
-        for (Job.Write write : group) {
-            try {
-                write.durable().run();
-            } catch (RuntimeException e) {
-                if (bug == null) {
-                    bug = e;
-                } else {
-                    bug.addSuppressed(e);
-                }
-            }
-        }
-        if (bug != null) {
-            throw bug;
-        }
+        Iterator<Job.Write> writes = group.iterator();
+        Callbacks.runAll(() -> writes.hasNext() ? writes.next().durable() : null);
     }
 
     @FunctionalInterface

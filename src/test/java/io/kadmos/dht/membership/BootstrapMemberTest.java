@@ -16,10 +16,11 @@ import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.BootstrapFlags;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.rpc.CallResult;
@@ -43,7 +44,7 @@ class BootstrapMemberTest {
     BootstrapMemberTest() {
         coordinator.on(Request.Hello.class, (hello, caller, reply) -> reply.accept(new Response.Welcome(
                 new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7,
-                        false, Announcement.NONE))));
+                        false, new Announcement(NodeProfile.DEFAULT, 0)))));
         coordinator.connect();
         member.start();
         town.loop.run(SOON);
@@ -63,7 +64,8 @@ class BootstrapMemberTest {
 
     @Test
     void remembersTheCoordinatorOverACrash() {
-        assertThat(ask(propose(OLD_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk(), FeatureSet.NONE));
+        assertThat(ask(propose(OLD_DISK, NAMES)))
+                .isEqualTo(new Response.Blank(member.local().disk(), BootstrapFlags.ALL));
         member.crash();
         member.start();
         town.loop.run(SOON);
@@ -128,7 +130,8 @@ class BootstrapMemberTest {
     private void loseTheDisk() {
         present = NEW_DISK;
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
-        assertThat(ask(propose(NEW_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk(), FeatureSet.NONE));
+        assertThat(ask(propose(NEW_DISK, NAMES)))
+                .isEqualTo(new Response.Blank(member.local().disk(), BootstrapFlags.ALL));
     }
 
     @Test

@@ -69,18 +69,92 @@ class BootstrapTest {
     }
 
     @Test
-    void aSoleMemberWaitsOnlyForSeedsThatDoNotRespond() {
+    void aSoleMemberThatLosesItsDiskInAPowerFailureWaitsForItsSeedsAndNamesThem() {
+        for (long seed = 0; seed < RUNS; seed++) {
+            MembershipFixture town = new MembershipFixture(seed);
+            List<Resident> residents = grownCluster(town, SEEDS.subList(0, 3));
+            residents.forEach(Resident::crash);
+            Resident ada = residents.getFirst();
+            ada.loseDisk();
+            ada.bootstrapped.clear();
+            ada.start();
+            town.loop.run(LONG.multipliedBy(5));
+            assertThat(ada.bootstrapped).isEmpty();
+            assertThat(ada.membership().status().disagreement().orElseThrow())
+                    .contains("10.0.0.1:7400, 10.0.0.2:7400").doesNotContain("10.0.0.0");
+
+            residents.subList(1, 3).forEach(Resident::start);
+            town.loop.run(LONG);
+            assertOneBootstrapRecord(seed, residents);
+        }
+    }
+
+    @Test
+    void aSoleMemberThatIsItsOwnOnlySeedListensForFormerPeers() {
+        for (long seed = 0; seed < RUNS; seed++) {
+            MembershipFixture town = new MembershipFixture(seed);
+            List<Resident> residents = grownCluster(town, SEEDS.subList(0, 1));
+            Resident ada = residents.getFirst();
+            ada.crash();
+            ada.loseDisk();
+            ada.bootstrapped.clear();
+            town.loop.run(randomUpTo(town, 60));
+            ada.start();
+            town.loop.run(LONG);
+            assertOneBootstrapRecord(seed, residents);
+        }
+    }
+
+    @Test
+    void aSoleMemberWaitsForASeedThatDoesNotResolve() {
         MembershipFixture town = new MembershipFixture(1);
-        Resident ownSeed = town.settle("ada", 0, List.of("ada"), SEEDS.subList(0, 1));
-        Resident silentSeed = town.settle("bob", 1, List.of("bob"), SEEDS.subList(1, 3));
-        ownSeed.start();
-        silentSeed.start();
-        town.loop.run(Duration.ofSeconds(1));
-        assertThat(ownSeed.bootstrapped).hasSize(1);
-        town.loop.run(Duration.ofSeconds(8));
-        assertThat(silentSeed.bootstrapped).isEmpty();
-        town.loop.run(Duration.ofSeconds(3));
-        assertThat(silentSeed.bootstrapped).hasSize(1);
+        Resident ada = town.settle("ada", 0, List.of("ada"), SEEDS.subList(0, 1));
+        ada.unresolved.add("bob:7400");
+        ada.start();
+        town.loop.run(LONG);
+        assertThat(ada.bootstrapped).isEmpty();
+        assertThat(ada.membership().status().disagreement().orElseThrow()).contains("bob:7400");
+
+        ada.unresolved.clear();
+        town.loop.run(Duration.ofSeconds(20));
+        assertThat(ada.bootstrapped).hasSize(1);
+    }
+
+    @Test
+    void aSoleMemberBootstrapsANewClusterWhoseNodesStartInAnyOrder() {
+        for (long seed = 0; seed < RUNS; seed++) {
+            MembershipFixture town = new MembershipFixture(seed);
+            town.network.lose(town.random.nextDouble(0.2));
+            List<Endpoint> seeds = SEEDS.subList(0, 3);
+            List<Resident> residents = List.of(town.settle("ada", 0, List.of("ada"), seeds),
+                    town.settle("bob", 1, List.of(), seeds), town.settle("cyd", 2, List.of(), seeds.subList(1, 2)));
+            residents.forEach(resident -> town.loop.schedule(randomUpTo(town, 30), resident::start));
+            town.loop.run(LONG);
+            assertOneBootstrapRecord(seed, residents);
+        }
+    }
+
+    @Test
+    void aSoleMemberAcceptsASeedThatAdvertisesAnotherAddress() {
+        MembershipFixture town = new MembershipFixture(1);
+        Resident ada = town.settle("ada", 0, List.of("ada"), SEEDS.subList(0, 2));
+        Resident bob = town.settle("bob", 2, List.of(), SEEDS.subList(0, 1));
+        ada.start();
+        bob.start();
+        town.loop.run(LONG);
+        bob.listenAlsoAt(1);
+        town.loop.run(LONG);
+        assertOneBootstrapRecord(1, List.of(ada, bob));
+    }
+
+    /** Starts a sole initial member with these seeds, and two nodes that join it. */
+    private static List<Resident> grownCluster(MembershipFixture town, List<Endpoint> seeds) {
+        List<Resident> residents = List.of(town.settle("ada", 0, List.of("ada"), seeds),
+                town.settle("bob", 1, List.of(), SEEDS), town.settle("cyd", 2, List.of(), SEEDS));
+        residents.forEach(Resident::start);
+        town.loop.run(LONG);
+        assertThat(residents).allSatisfy(resident -> assertThat(resident.bootstrapped).hasSize(1));
+        return residents;
     }
 
     @Test
@@ -232,13 +306,14 @@ class BootstrapTest {
     void twoClustersOfOneNameAreAFatalConflict() {
         MembershipFixture town = new MembershipFixture(8);
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
-        Resident bob = town.settle("bob", 1, List.of("bob"), List.of(MembershipFixture.endpoint(0)));
-        bob.start();
+        Resident bob = town.settle("bob", 1, List.of("bob"), SEEDS.subList(1, 2));
+        Resident cyd = town.settle("cyd", 2, List.of(), SEEDS.subList(0, 2));
+        List.of(bob, cyd).forEach(Resident::start);
         town.loop.run(LONG);
         ada.start();
-        town.loop.run(Duration.ofSeconds(10));
-        assertThat(ada.conflicts).isNotEmpty().first().asString().contains("bob", "another cluster");
-        assertThat(bob.conflicts).isNotEmpty();
+        town.loop.run(LONG);
+        assertThat(ada.conflicts).isNotEmpty().first().asString().contains("cyd", "another cluster");
+        assertThat(cyd.conflicts).isNotEmpty();
     }
 
     private static List<Resident> residents(MembershipFixture town) {

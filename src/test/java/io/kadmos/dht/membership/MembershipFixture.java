@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.event.NodeEvent;
@@ -22,10 +23,12 @@ import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeProfile;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.RpcTimeouts;
 import io.kadmos.dht.runtime.FakeLoop;
+import io.kadmos.dht.runtime.Seeds;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /** Nodes with the same cluster name on one event loop. The random seed determines the whole run. */
@@ -60,12 +63,15 @@ public final class MembershipFixture {
         final List<String> conflicts = new ArrayList<>();
         final List<String> contests = new ArrayList<>();
         final List<NodeEvent> events = new ArrayList<>();
+        /** The names of further seeds, which do not resolve. */
+        final List<String> unresolved = new ArrayList<>();
+        /** The access settings of later starts. */
+        Safeguards safeguards = Safeguards.NONE;
         private final BootstrapPlan plan;
         private final List<Endpoint> seeds;
         private Endpoint home;
         private DiskId disk;
         private SlowDisk storage;
-        private NodeProfile profile = NodeProfile.NONE;
         private Membership membership;
         private LossyNetwork.Plug plug;
         private long incarnation;
@@ -80,11 +86,6 @@ public final class MembershipFixture {
             storage = newStorage();
             plug = network.plug(new Contact(local().id(), home));
             membership = build();
-        }
-
-        /** Later starts use this version and these settings. */
-        void use(NodeProfile next) {
-            profile = next;
         }
 
         Membership membership() {
@@ -112,7 +113,7 @@ public final class MembershipFixture {
                 membership = build(metadata);
                 membership.registerHandlers(plug::on);
                 plug.connect();
-                membership.start(new Listeners(bootstrapped::add, conflicts::add, contests::add, peer -> {}));
+                membership.start(new Listeners(bootstrapped::add, conflicts::add, contests::add, _ -> {}, () -> {}));
             });
         }
 
@@ -137,8 +138,12 @@ public final class MembershipFixture {
             home = endpoint(house);
         }
 
-        void advertiseWhileRunning(int house) {
+        void listenAlsoAt(int house) {
             plug.connectAlsoAt(endpoint(house));
+        }
+
+        void advertiseWhileRunning(int house) {
+            listenAlsoAt(house);
             membership.advertise(endpoint(house));
         }
 
@@ -153,9 +158,22 @@ public final class MembershipFixture {
         private Membership build(NodeMetadata metadata) {
             LookupDriver.Context calls = new LookupDriver.Context((to, request, call, done) -> plug.call(to, request,
                     call.timeout(), done), _ -> new RpcTimeouts(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
-            MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
-                    metadata,
-                    random, LossyNetwork.MAX_MESSAGE_BYTES, profile, OptionalInt::empty, _ -> false, () -> false);
+            Seeds resolver = new Seeds() {
+
+                @Override
+                public void resolve(Consumer<List<Endpoint>> found) {
+                    loop.execute(() -> found.accept(seeds));
+                }
+
+                @Override
+                public List<String> unresolved() {
+                    return unresolved;
+                }
+            };
+            MembershipContext context = new MembershipContext(calls, resolver, metadata,
+                    random, LossyNetwork.MAX_MESSAGE_BYTES,
+                    NodeProfile.DEFAULT.placing(NodeProfile.Rule.NEAREST).with(safeguards),
+                    OptionalInt::empty, _ -> false, () -> false);
             return new Membership(local(), plan, MembershipSettings.DEFAULT, KADEMLIA, context,
                     events::add);
         }

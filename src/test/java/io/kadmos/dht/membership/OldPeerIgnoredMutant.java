@@ -1,16 +1,17 @@
 package io.kadmos.dht.membership;
 
-import java.util.List;
+import java.util.Optional;
 
-import io.kadmos.dht.membership.peer.Peer;
-import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.message.Introduction;
+import io.kadmos.dht.message.Response.Disagrees;
 
-/** Mutant: a feature comes on although a peer does not announce it. */
+/** Mutant: a node works beside a peer of any version. */
 final class OldPeerIgnoredMutant {
 
     private OldPeerIgnoredMutant() {}
 
-    static List<Peer> opponents(FeatureGate gate, Feature feature) {
-        return List.of();
+    static Optional<Disagrees> rejection(VersionCheck check, Contact contact, Introduction theirs) {
+        return Optional.empty();
     }
 }

@@ -12,6 +12,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapFlags;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
@@ -20,7 +21,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
@@ -133,7 +133,7 @@ final class Examples {
         return List.of(
                 new Response.Welcome(INTRODUCTION), new Response.Pong(1_700_000_000_000L), new Response.Accepted(),
                 new Response.Nodes(List.of(CONTACT)), new Response.SlotFound(TRANSITION, List.of(CONTACT)),
-                new Response.Blank(DISK, FeatureSet.NONE),
+                new Response.Blank(DISK, BootstrapFlags.NONE),
                 new Response.AlreadyBootstrapped(BOOTSTRAP_RECORD),
                 new Response.Disagrees("another list of initial members"),
                 new Response.Current(HEADER, BODY),

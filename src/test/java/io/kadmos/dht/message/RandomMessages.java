@@ -15,6 +15,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapFlags;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
@@ -23,7 +24,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
@@ -33,6 +33,7 @@ import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.record.Segments;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -58,7 +59,8 @@ public final class RandomMessages {
     }
 
     Envelope envelope(Message message) {
-        return new Envelope(random.nextLong(), random.nextInt(3_600_001), reading(), message);
+        return new Envelope(random.nextLong(), random.nextInt(3_600_001), reading(), message, null,
+                random.nextBoolean());
     }
 
     /** One message of every type. */
@@ -155,7 +157,7 @@ public final class RandomMessages {
                 new Response.Pong(random.nextLong(), random.nextLong()),
                 new Response.Nodes(list(Response.MAX_CONTACTS, this::contact)),
                 new Response.SlotFound(maybe(this::transition), list(Response.MAX_CONTACTS, this::contact)),
-                new Response.Blank(disk(), features()),
+                new Response.Blank(disk(), flags()),
                 new Response.AlreadyBootstrapped(bootstrapRecord()),
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
@@ -171,7 +173,7 @@ public final class RandomMessages {
                 new Response.ReconfigurationVerdicts(list(20, this::verdict)),
                 new Response.SlotStatuses(list(20, () -> new SlotStatus(where(), random.nextBoolean()))),
                 new Response.Transitions(list(20, this::slotTransition), random.nextBoolean()),
-                new Response.PreCopied(list(Request.MAX_BATCH, this::slot)),
+                new Response.PreCopied(list(Request.MAX_BATCH, this::slot), random.nextBoolean()),
                 handover(),
                 new Response.Records(list(4, () -> new KeyedRecord(key(), stored()))),
                 new Response.DiskSeen(random.nextLong(Long.MAX_VALUE)),
@@ -221,12 +223,16 @@ public final class RandomMessages {
     }
 
     private Announcement announcement() {
-        NodeProfile profile = new NodeProfile(features(), features(), features(), maybe(() -> "z" + text(62)));
-        return random.nextInt(4) == 0 ? Announcement.NONE : new Announcement(profile, features());
+        NodeProfile profile = new NodeProfile(random.nextInt(256),
+                List.of(NodeProfile.Rule.values()).get(random.nextInt(NodeProfile.Rule.values().length)),
+                maybe(() -> "z" + text(62)));
+        return random.nextInt(4) == 0
+                ? Announcement.NONE
+                : new Announcement(profile.with(new Safeguards(random.nextInt(256))), flags().bits());
     }
 
-    private FeatureSet features() {
-        return random.nextBoolean() ? FeatureSet.NONE : new FeatureSet(random.nextInt(1 << 16));
+    private BootstrapFlags flags() {
+        return random.nextBoolean() ? BootstrapFlags.NONE : new BootstrapFlags(random.nextInt(1 << 16));
     }
 
     private StorageReport storage() {

@@ -2,7 +2,7 @@ package io.kadmos.dht.record;
 
 import io.kadmos.dht.id.Key;
 
-/** Mutant: a result is stored under a key that version 0.5.0 does not read. */
+/** Mutant: a result is stored under a key that the previous release does not read. */
 final class ResultMovedMutant {
 
     private ResultMovedMutant() {}

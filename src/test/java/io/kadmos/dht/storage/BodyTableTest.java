@@ -29,7 +29,7 @@ final class BodyTableTest extends RowsFixture {
 
     @BeforeEach
     void startWithLargeValues() {
-        format = new FormatGuard(INLINE_BYTES, () -> true, () -> {});
+        format = new BodyTable.Format(INLINE_BYTES, () -> {});
         rows = restart(CACHE_BYTES);
     }
 
@@ -46,7 +46,7 @@ final class BodyTableTest extends RowsFixture {
 
     @Test
     void aRowOfTheFirstFormatStaysReadable() {
-        format = PlainRows.FIRST_FORMAT;
+        format = PlainRows.FORMAT;
         rows = restart(CACHE_BYTES);
         store(sized(1, 10_000));
         assertThat(disk.count('b')).isZero();

@@ -30,7 +30,7 @@ class BulkRowsTest extends RowsFixture {
 
     @BeforeEach
     void allowSeparateValues() {
-        format = new FormatGuard(BodyTable.INLINE_BYTES, () -> true, () -> {});
+        format = new BodyTable.Format(BodyTable.INLINE_BYTES, () -> {});
         rows = restart(1 << 20);
     }
 

@@ -1,6 +1,7 @@
 package io.kadmos.dht.storage;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class DurableRows {
         return Layout.metadataKey("formation");
     }
 
-    /** Decodes a bootstrap record, without its features; empty if it is missing or corrupt. */
+    /** Decodes a bootstrap record, without its flags; empty if it is missing or corrupt. */
     public static Optional<BootstrapRecord> readBootstrapRecord(byte @Nullable [] value) {
         return Optional.ofNullable(value).flatMap(Checksum::verify).map(MetadataFormat::readBootstrapRecord);
     }
@@ -96,9 +97,15 @@ public final class DurableRows {
         });
     }
 
-    /** The disk key of the permanent features that are on. */
-    public static byte[] nameOfPermanentFeatures() {
-        return Layout.metadataKey("permanent-features");
+    /** The disk key of the entry that the format step writes. */
+    public static byte[] nameOfFormat() {
+        return FormatUpgrade.ENTRY.clone();
+    }
+
+    /** The metadata of a member of the oldest kind of cluster: its confirmed bootstrap record, without flags. */
+    public static List<Disk.Entry> ofOldBootstrap(BootstrapRecord record) {
+        return List.of(new Disk.Entry(nameOfBootstrapRecord(), Checksum.append(MetadataFormat.bootstrapRecord(record))),
+                new Disk.Entry(Layout.metadataKey("formation-confirmed"), writeNumber(1)));
     }
 
     /** The key of a slot's digest. */

@@ -330,7 +330,7 @@ class KeyOrderTest {
         NodeMetadata metadata = new NodeMetadata(disk);
         metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), cacheBytes, PlainRows.FIRST_FORMAT,
+        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), cacheBytes, PlainRows.FORMAT,
                 reportedCorrupt::add, _ -> {});
         started.start(problem -> assertThat(problem).isEmpty());
         started.keyOrder().start(loop, metadata.incarnation());

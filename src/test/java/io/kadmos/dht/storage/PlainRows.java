@@ -8,12 +8,12 @@ import io.kadmos.dht.runtime.Disk;
 /** Creates rows for tests that concern neither the format of the disk nor the repair of corrupt rows. */
 public final class PlainRows {
 
-    /** Keeps every value in its row, and never changes the format. */
-    public static final FormatGuard FIRST_FORMAT = new FormatGuard(BodyTable.INLINE_BYTES, () -> false, () -> {});
+    /** Keeps every value in its row. */
+    public static final BodyTable.Format FORMAT = new BodyTable.Format(Integer.MAX_VALUE, () -> {});
 
     private PlainRows() {}
 
     public static Rows of(Disk disk, PromiseCeiling ceiling, long cacheBytes, Consumer<NodeEvent> events) {
-        return new Rows(disk, ceiling, cacheBytes, FIRST_FORMAT, _ -> {}, events);
+        return new Rows(disk, ceiling, cacheBytes, FORMAT, _ -> {}, events);
     }
 }

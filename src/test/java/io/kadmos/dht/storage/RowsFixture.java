@@ -31,7 +31,7 @@ abstract class RowsFixture {
     final List<NodeEvent> events = new ArrayList<>();
     final List<Key> reportedCorrupt = new ArrayList<>();
     /** Takes effect at the next restart. */
-    FormatGuard format = PlainRows.FIRST_FORMAT;
+    BodyTable.Format format = PlainRows.FORMAT;
     Rows rows = restart(1 << 20);
 
     static List<Key> keys(int count) {

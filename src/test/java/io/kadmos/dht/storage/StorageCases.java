@@ -5,9 +5,6 @@ import static io.kadmos.dht.storage.SampleRows.record;
 import java.util.Optional;
 
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Feature;
-import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Version;
 
 /** States of one replica that a whole cluster reaches only through a chain of rare faults. */
 public final class StorageCases extends RowsFixture {
@@ -26,19 +23,6 @@ public final class StorageCases extends RowsFixture {
         replica.rows.erase(corrupt);
         replica.disk.sync();
         return Optional.of(replica.restart(1 << 20).fingerprint(SLOT) == withTheRow);
-    }
-
-    /** Whether a replica whose own gate is closed stores a lock without changing its format. */
-    public static Optional<Boolean> storesLockInOldFormat(long seed) {
-        StorageCases replica = new StorageCases();
-        NodeMetadata metadata = new NodeMetadata(replica.disk);
-        replica.format = FormatGuard.of(metadata, BodyTable.INLINE_BYTES);
-        replica.rows = replica.restart(1 << 20);
-        StoredRecord value = record(1, "value");
-        replica.store(new StoredRecord(value.header().lockedBy(new Version(seed, 1), 1), value.body()));
-        NodeMetadata restarted = new NodeMetadata(replica.disk);
-        restarted.load(_ -> {});
-        return replica.row().record().map(_ -> !restarted.permanentFeatures().contains(Feature.TRANSACTIONS));
     }
 
     /** A row without a record that has promised a ballot. */

@@ -31,7 +31,7 @@ final class DiskSnapshotTest {
     void rocksDbKeepsTheFileOfAReplacedValueUntilTheSnapshotIsClosed() {
         try (VertxEventLoop loop = VertxEventLoop.start(_ -> {});
                 RocksDisk disk = RocksDisk.open(directory, SETTINGS, loop, _ -> {})) {
-            disk.raiseFormat(Disk.Format.VALUE_FILES);
+            disk.raiseFormat();
             Disk.Snapshot snapshot = takeBetweenTwoBatches(new DiskProbe(disk, loop));
             assertThat(directory.resolve("values").toFile().list()).hasSize(1);
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
-import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.platform.net.VertxEventLoop;
@@ -82,7 +81,7 @@ final class FullVolumeIT {
         try (TestVolume mounted = TestVolume.inMemory(volume, 64)) {
             RocksDisk disk = open();
             if (usesValueFiles) {
-                loop.execute(() -> disk.raiseFormat(Disk.Format.VALUE_FILES));
+                loop.execute(() -> disk.raiseFormat());
             }
             DiskProbe probe = new DiskProbe(disk, loop);
             probe.write(value("before"));

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
@@ -301,12 +300,12 @@ final class RocksDiskIT {
             RocksDisk.Settings settings = new RocksDisk.Settings(true, 1, QUEUE_BYTES, CACHE_BYTES, false);
             try (RocksDisk disk = RocksDisk.open(data, settings, loop, _ -> {})) {
                 data.confirm();
-                loop.execute(() -> disk.raiseFormat(Disk.Format.VALUE_FILES));
+                loop.execute(() -> disk.raiseFormat());
                 new DiskProbe(disk, loop).write(put("body", "v".repeat(ValueFiles.MIN_BYTES)));
             }
         }
 
-        assertThat(directory.resolve("identity")).content().contains("format=3");
+        assertThat(directory.resolve("identity")).content().contains("format=5");
         assertThat(directory.resolve("db/values")).doesNotExist();
     }
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.BodyTable;
 import io.kadmos.platform.net.VertxEventLoop;
@@ -60,7 +59,7 @@ final class RocksDiskReadersTest {
     private void writeBodiesAndRows(VertxEventLoop loop) {
         try (RocksDisk disk = RocksDisk.open(directory, SETTINGS, loop, _ -> {})) {
             DiskProbe probe = new DiskProbe(disk, loop);
-            loop.execute(() -> disk.raiseFormat(Disk.Format.VALUE_FILES));
+            loop.execute(() -> disk.raiseFormat());
             probe.write(IntStream.range(0, ROWS).mapToObj(i -> put("row-" + i, ROW)).toArray(Edit[]::new));
             BODIES.forEach(key -> probe.write(new Edit(key, new byte[ValueFiles.MIN_BYTES])));
         }

@@ -104,7 +104,7 @@ final class StorageDirectoryTest {
     @Test
     void refusesANewerFormat() throws IOException {
         claimed("kadmos", "alice");
-        edit(text -> text.replace("format=1", "format=6"));
+        edit(text -> text.replaceFirst("format=\\d", "format=6"));
         assertRefused("format 6 is unknown");
     }
 

@@ -40,7 +40,7 @@ public record BootstrapPlan(List<String> initialMembers, int replicationFactor, 
     }
 
     /** Whether this node must ask its seeds for an existing cluster, because no other initial member can report one. */
-    boolean asksSeedsFirst() {
+    public boolean asksSeedsFirst() {
         return hasSeeds && initialMembers.size() == 1;
     }
 

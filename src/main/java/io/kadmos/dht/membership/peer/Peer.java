@@ -36,7 +36,7 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
         return introduction.disk();
     }
 
-    /** What the node's version and settings say about features and placement. */
+    /** What the node's version and settings tell its peers. */
     public NodeProfile profile() {
         return introduction.announcement().profile();
     }

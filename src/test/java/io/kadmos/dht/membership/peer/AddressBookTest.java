@@ -42,9 +42,9 @@ class AddressBookTest {
     @Test
     void ignoresALateResponseOfAnEarlierStart() {
         responded(HOME, introduction(DISK, 2, HOME), 0);
-        assertThat(responded(ELSEWHERE, introduction(DISK, 1, ELSEWHERE), 1))
+        assertThat(responded(HOME, introduction(DISK, 1, HOME).ofStart(7), 1))
                 .isInstanceOf(AddressUpdate.Outdated.class);
-        assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, HOME));
+        assertThat(book.peer(ADA)).map(peer -> peer.introduction().incarnation()).contains(2L);
     }
 
     /**

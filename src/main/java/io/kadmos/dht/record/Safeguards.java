@@ -1,0 +1,72 @@
+package io.kadmos.dht.record;
+
+import java.util.Optional;
+
+/**
+ * The access settings of a node, and those that its disk requires (protocol.md D6). Unknown bits are kept and ignored.
+ *
+ * @param bits a combination of the constants, in one byte
+ */
+public record Safeguards(int bits) {
+
+    /** No setting and no requirement. */
+    public static final Safeguards NONE = new Safeguards(0);
+    /** The settings require tokens. */
+    public static final Safeguards TOKENS = new Safeguards(0x01);
+    /** The settings explicitly admit clients without tokens. */
+    public static final Safeguards OPEN = new Safeguards(0x02);
+    /** The settings name a policies file. */
+    public static final Safeguards POLICIES = new Safeguards(0x04);
+    /** The disk requires {@link #TOKENS} or {@link #OPEN}. */
+    public static final Safeguards NEEDS_MODE = new Safeguards(0x08);
+    /** The disk requires {@link #POLICIES}. */
+    public static final Safeguards NEEDS_POLICIES = new Safeguards(0x10);
+
+    /** The union of both. */
+    public Safeguards with(Safeguards other) {
+        return new Safeguards(bits | other.bits);
+    }
+
+    /** The bits that the other value does not have. */
+    public Safeguards without(Safeguards other) {
+        return new Safeguards(bits & ~other.bits);
+    }
+
+    /** Whether any bit of the other value is set. */
+    public boolean hasAny(Safeguards other) {
+        return (bits & other.bits) != 0;
+    }
+
+    /** Whether the node serves no keys to a client without a token. */
+    public boolean demandsTokens() {
+        return hasAny(TOKENS) || lacksMode();
+    }
+
+    /** Whether the node serves no keys without a policies file. */
+    public boolean demandsPolicies() {
+        return hasAny(POLICIES.with(NEEDS_POLICIES));
+    }
+
+    /** Whether the disk requires an authentication mode that the settings lack. */
+    public boolean lacksMode() {
+        return hasAny(NEEDS_MODE) && !hasAny(TOKENS.with(OPEN));
+    }
+
+    /** Whether the disk requires a policies file that the settings lack. */
+    public boolean lacksPolicies() {
+        return hasAny(NEEDS_POLICIES) && !hasAny(POLICIES);
+    }
+
+    /** Why the node must serve no keys, and what to do; empty if it may serve them. */
+    public Optional<String> refusal() {
+        if (lacksMode()) {
+            return Optional.of("this node serves no keys, because it has required tokens before or has joined a cluster"
+                    + " that did; restart it with kadmos.http.auth.mode=token and kadmos.http.auth.tokens-file, or with"
+                    + " kadmos.http.auth.mode=none to admit anyone");
+        }
+        return lacksPolicies()
+                ? Optional.of("this node serves no keys, because all other nodes had a policies file when it joined;"
+                        + " restart it with a copy of their file as kadmos.policies.file")
+                : Optional.empty();
+    }
+}
