@@ -14,7 +14,9 @@ import io.kadmos.dht.record.DiskId;
  * @param trace the trace of the client request that caused this call; null if it is not traced
  * @param isReaction whether the call was triggered only by a message from that node, in which case the
  *     anti-amplification limit for unvalidated addresses applies (protocol.md W15)
- * @param isBulk whether the call is one of many writes that should wait for a busy replica (protocol.md R28)
+ * @param isBulk whether the call is part of bulk work. A client's write then waits for a busy replica (protocol.md
+ *     R28). A request to a node waits for a window, and its timeout counts only the time in which nothing arrives
+ *     (protocol.md W20)
  * @param isAbandoned ends the deadline of a client's write early. A paused machine may stop the monotonic clock, and a
  *     pause may come before the event loop receives the call, so the timeout alone does not (protocol.md G7)
  * @param voter the disk that the responder must have; null if any disk will do (protocol.md W18)
@@ -42,7 +44,7 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
         return new Call(timeout, null, true, false, () -> false, null);
     }
 
-    /** The same call as part of a batch or an import. */
+    /** The same call as part of a batch, an import or a bulk transfer. */
     public Call inBulk() {
         return new Call(timeout, trace, isReaction, true, isAbandoned, voter);
     }

@@ -56,6 +56,10 @@ final class InboundMessage {
         return !inOrder || unacknowledged >= PARTS_PER_ACK || isComplete();
     }
 
+    boolean hasFirstPart() {
+        return cumulative > 0;
+    }
+
     boolean isComplete() {
         return cumulative == count;
     }

@@ -1,7 +1,10 @@
 package io.kadmos.dht.channel;
 
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.channel.Frame.Part;
@@ -13,8 +16,8 @@ import io.kadmos.dht.id.Id;
  */
 final class InboundMessages {
 
-    /** Maximum number of incomplete long messages per peer. */
-    static final int MAX_PER_PEER = 8;
+    /** Maximum number of incomplete long messages per peer: twice as many as it sends of both kinds of traffic. */
+    static final int MAX_PER_PEER = 4 * OutboundQueue.MAX_ACTIVE;
     static final int MAX_SHORT_PER_PEER = 2 * OutboundQueue.MAX_ACTIVE_SHORT;
     /** Maximum number of incomplete messages across all peers, regardless of size. */
     static final int MAX_OPEN = 1_024;
@@ -56,6 +59,13 @@ final class InboundMessages {
             return new Arrival.Completed(large.ack(), large.message());
         }
         return shouldAcknowledge ? new Arrival.Acknowledged(large.ack()) : Arrival.Kept.INSTANCE;
+    }
+
+    /** See {@link Channel#lastPartNanos}. */
+    OptionalLong lastPartNanos(Id from, Predicate<ByteBuffer> firstPart) {
+        return open.entrySet().stream().filter(each -> each.getKey().peer().equals(from)).map(Map.Entry::getValue)
+                .filter(large -> large.hasFirstPart() && firstPart.test(large.message()))
+                .mapToLong(InboundMessage::lastPartNanos).max();
     }
 
     /** Discards a message that its sender aborted. */

@@ -26,6 +26,7 @@ final class OutboundMessage {
     private final int count;
     private final Path path;
     private final MessageDelivery sending;
+    private final OutboundQueue.Lane lane;
 
     /** All parts below this one are acknowledged. */
     private int base;
@@ -41,8 +42,10 @@ final class OutboundMessage {
     private int underWay;
     private long lastProgressNanos;
 
-    OutboundMessage(long id, byte[] message, int maxPartBytes, Path path, MessageDelivery sending) {
+    OutboundMessage(long id, byte[] message, int maxPartBytes, Path path, MessageDelivery sending,
+            OutboundQueue.Lane lane) {
         this.id = id;
+        this.lane = lane;
         this.sending = sending;
         this.message = message;
         // Equal parts: the last datagram is not a tiny one.
@@ -55,6 +58,14 @@ final class OutboundMessage {
 
     long id() {
         return id;
+    }
+
+    OutboundQueue.Lane lane() {
+        return lane;
+    }
+
+    boolean isBulk() {
+        return lane == OutboundQueue.Lane.BULK;
     }
 
     int totalBytes() {

@@ -3,21 +3,23 @@ package io.kadmos.dht.channel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.id.Contact;
 
 /**
  * The large messages for one peer. A limited number are in flight, served round-robin within one congestion window;
- * the others are queued (protocol.md W7, W16). Times are uptime in nanoseconds.
+ * the others are queued (protocol.md W7, W16, W20). Times are uptime in nanoseconds.
  */
 final class OutboundQueue {
 
     /**
-     * Maximum number of long messages in flight to one peer: half of what a peer accepts, so that abandoned messages do
-     * not block new ones at the peer.
+     * Maximum number of long messages of one kind of traffic in flight to one peer. A peer accepts more, so that
+     * abandoned messages do not block new ones at the peer.
      */
     static final int MAX_ACTIVE = 4;
     /** The same limit for short messages. With that of the long ones, a peer would get four values per round trip. */
@@ -37,13 +39,24 @@ final class OutboundQueue {
     private final PathSize size;
     /** The messages in flight; the first has the next turn. */
     private final Deque<OutboundMessage> active = new ArrayDeque<>();
-    private final Deque<Queued> waiting = new ArrayDeque<>();
-    private final Deque<Queued> waitingShort = new ArrayDeque<>();
-    private int activeShort;
+    private final Map<Lane, Deque<Queued>> waiting = new EnumMap<>(Lane.class);
+    /** The number of messages in flight. */
+    private final Map<Lane, Integer> activeCounts = new EnumMap<>(Lane.class);
     private Contact to;
     private int bytes;
     /** When to send a loss probe. Only one is sent until the window opens again. */
     private long lossProbeNanos = Long.MAX_VALUE;
+
+    /** Each lane has its own queue, and its own limit on the messages in flight. */
+    enum Lane {
+        SHORT(MAX_ACTIVE_SHORT), LONG(MAX_ACTIVE), BULK(MAX_ACTIVE);
+
+        private final int maxActive;
+
+        Lane(int maxActive) {
+            this.maxActive = maxActive;
+        }
+    }
 
     /** A message that is not cut into parts yet, because the size of the path may change until its turn. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -66,15 +79,16 @@ final class OutboundQueue {
     }
 
     boolean isEmpty() {
-        return active.isEmpty() && waiting.isEmpty() && waitingShort.isEmpty();
+        return active.isEmpty() && waiting.values().stream().allMatch(Deque::isEmpty);
     }
 
     /** Queues a message; all go to the newest address of the peer. */
-    MessageDelivery add(long id, byte[] message, Contact newest) {
+    MessageDelivery add(long id, byte[] message, Traffic traffic, Contact newest) {
         Queued large = new Queued(id, message, MessageDelivery.underWay());
         to = newest;
         bytes += message.length;
-        (isShort(message.length) ? waitingShort : waiting).add(large);
+        Lane ifLong = traffic == Traffic.BULK ? Lane.BULK : Lane.LONG;
+        waiting.computeIfAbsent(isShort(message.length) ? Lane.SHORT : ifLong, _ -> new ArrayDeque<>()).add(large);
         return large.sending();
     }
 
@@ -111,12 +125,11 @@ final class OutboundQueue {
     long advance(long nowNanos) {
         dropEnded();
         path.age(nowNanos);
-        while (activeShort < MAX_ACTIVE_SHORT && !waitingShort.isEmpty()) {
-            activate(waitingShort.remove(), nowNanos);
-        }
-        while (active.size() - activeShort < MAX_ACTIVE && !waiting.isEmpty()) {
-            activate(waiting.remove(), nowNanos);
-        }
+        waiting.forEach((lane, queued) -> {
+            while (activeCounts.getOrDefault(lane, 0) < lane.maxActive && !queued.isEmpty()) {
+                activate(queued.remove(), lane, nowNanos);
+            }
+        });
         long timeoutNanos = path.timeoutNanos();
         long dueNanos = active.isEmpty() ? Long.MAX_VALUE : nowNanos + timeoutNanos;
         for (OutboundMessage large : active) {
@@ -131,12 +144,12 @@ final class OutboundQueue {
         return active.isEmpty() || !size.isRaised() ? dueNanos : Math.min(dueNanos, nowNanos + checkNanos);
     }
 
-    private void activate(Queued large, long nowNanos) {
+    private void activate(Queued large, Lane lane, long nowNanos) {
         if (large.sending().state() == MessageDelivery.State.UNDER_WAY) {
             probe(size.search(nowNanos));
             int maxPartBytes = size.bytes() - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
-            active.add(new OutboundMessage(large.id(), large.message(), maxPartBytes, path, large.sending()));
-            activeShort += isShort(large.message().length) ? 1 : 0;
+            active.add(new OutboundMessage(large.id(), large.message(), maxPartBytes, path, large.sending(), lane));
+            activeCounts.merge(lane, 1, Integer::sum);
         } else {
             bytes -= large.message().length;
         }
@@ -161,8 +174,7 @@ final class OutboundQueue {
     /** Ends all messages; those that were not delivered have failed. */
     void close() {
         active.forEach(large -> large.sending().abandon());
-        waitingShort.forEach(large -> large.sending().abandon());
-        waiting.forEach(large -> large.sending().abandon());
+        waiting.values().forEach(queued -> queued.forEach(large -> large.sending().abandon()));
     }
 
     private void dropEnded() {
@@ -173,7 +185,7 @@ final class OutboundQueue {
             if (state != MessageDelivery.State.UNDER_WAY) {
                 messages.remove();
                 bytes -= large.totalBytes();
-                activeShort -= isShort(large.totalBytes()) ? 1 : 0;
+                activeCounts.merge(large.lane(), -1, Integer::sum);
             }
             if (state == MessageDelivery.State.FAILED) {
                 new Frame.Abandon(large.id()).writeTo(outboxes.reserve(to, Frame.ABANDON_BYTES));
@@ -199,12 +211,27 @@ final class OutboundQueue {
      */
     private boolean takeTurn(OutboundMessage large, int underWay, long nowNanos) {
         if (large.next() == OutboundMessage.NONE
-                || !(large.isAwaited() || (!yields(large) && path.hasCapacity(underWay)))) {
+                || !(large.isAwaited() || (!yields(large) && (path.hasCapacity(underWay) || isCrowdedOut(large))))) {
             return false;
         }
         sendTurn(large, nowNanos);
         lossProbeNanos = nowNanos + path.lossProbeNanos();
         return true;
+    }
+
+    /**
+     * Whether the other kind of traffic fills the window. Each kind may have the minimum window in flight, so that a
+     * client's value does not wait a round trip for pages, and clients cannot stop a transfer.
+     */
+    private boolean isCrowdedOut(OutboundMessage large) {
+        if (activeCounts.getOrDefault(Lane.BULK, 0) == 0 || path.isEmptying()) {
+            return false;
+        }
+        int own = 0;
+        for (OutboundMessage other : active) {
+            own += other.isBulk() == large.isBulk() ? other.underWay() : 0;
+        }
+        return own < CongestionWindow.MIN_PARTS;
     }
 
     private void sendTurn(OutboundMessage large, long nowNanos) {
@@ -232,20 +259,24 @@ final class OutboundQueue {
     }
 
     /**
-     * Whether a large message that has not begun waits for an earlier one. Chunks that took turns would all arrive at
-     * once, and the network and the disk would then idle alternately.
+     * Whether a page or a large message that has not begun waits for an earlier one of its lane. Messages that took
+     * turns would all arrive at once, and the network and the disk would then idle alternately.
      */
     private boolean yields(OutboundMessage large) {
-        if (large.hasBegun() || large.totalBytes() < ORDERED_BYTES) {
+        if (large.hasBegun() || !isOrdered(large)) {
             return false;
         }
         for (OutboundMessage other : active) {
-            if (other.id() - large.id() < 0 && other.totalBytes() >= ORDERED_BYTES
+            if (other.id() - large.id() < 0 && other.lane() == large.lane() && isOrdered(other)
                     && other.next() != OutboundMessage.NONE) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isOrdered(OutboundMessage large) {
+        return large.isBulk() || large.totalBytes() >= ORDERED_BYTES;
     }
 
     private int partsUnderWay() {

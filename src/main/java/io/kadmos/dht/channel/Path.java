@@ -55,6 +55,11 @@ final class Path {
         return result;
     }
 
+    /** Whether the path must empty before further parts are sent. */
+    boolean isEmptying() {
+        return isFastestOld;
+    }
+
     /** Whether the window allows another part, given the number in flight. */
     boolean hasCapacity(int underWay) {
         if (isFastestOld) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.message.Response;
@@ -17,7 +18,7 @@ import io.kadmos.dht.runtime.EventLoop;
 /**
  * Batches concurrent row-listing requests for the same member into one message, because a reconfiguration moves many
  * slots at once (protocol.md §6). A request whose result does not fit into the batched response is resent individually.
- * If an older release rejects the batch, all its requests are resent individually. Event loop only.
+ * So are all requests of a batch that the member refuses. Event loop only.
  */
 final class ListingCalls {
 
@@ -29,29 +30,33 @@ final class ListingCalls {
 
     private final MemberCalls calls;
     private final EventLoop loop;
-    private final Map<Member, List<Open>> waiting = new LinkedHashMap<>();
+    private final Map<Batch, List<Open>> waiting = new LinkedHashMap<>();
 
     ListingCalls(MemberCalls calls, EventLoop loop) {
         this.calls = calls;
         this.loop = loop;
     }
 
-    private record Open(RowsRequest request, Duration timeout, Consumer<CallResult> done) {}
+    /** Requests share a message only if all or none of them belong to bulk transfers. */
+    private record Batch(Member member, boolean isBulk) {}
+
+    private record Open(RowsRequest request, Call call, Consumer<CallResult> done) {}
 
     /** Sends a request, batched with other requests for the same member within one millisecond. */
-    void ask(Member member, RowsRequest request, Duration timeout, Consumer<CallResult> done) {
+    void ask(Member member, RowsRequest request, Call call, Consumer<CallResult> done) {
         if (waiting.isEmpty()) {
             loop.schedule(GATHERED_FOR, this::send);
         }
-        waiting.computeIfAbsent(member, _ -> new ArrayList<>()).add(new Open(request, timeout, done));
+        waiting.computeIfAbsent(new Batch(member, call.isBulk()), _ -> new ArrayList<>())
+                .add(new Open(request, call, done));
     }
 
     private void send() {
-        Map<Member, List<Open>> all = new LinkedHashMap<>(waiting);
+        Map<Batch, List<Open>> all = new LinkedHashMap<>(waiting);
         waiting.clear();
-        all.forEach((member, open) -> {
+        all.forEach((batch, open) -> {
             for (int from = 0; from < open.size(); from += ListSlots.MAX_REQUESTS) {
-                send(member, open.subList(from, Math.min(open.size(), from + ListSlots.MAX_REQUESTS)));
+                send(batch.member(), open.subList(from, Math.min(open.size(), from + ListSlots.MAX_REQUESTS)));
             }
         });
     }
@@ -60,13 +65,13 @@ final class ListingCalls {
         if (open.size() == 1) {
             askAlone(member, open.getFirst());
         } else {
-            calls.ask(member, new ListSlots(open.stream().map(Open::request).toList()), open.getFirst().timeout(),
+            calls.ask(member, new ListSlots(open.stream().map(Open::request).toList()), open.getFirst().call(),
                     result -> ended(member, open, result));
         }
     }
 
     private void askAlone(Member member, Open open) {
-        calls.ask(member, open.request(), open.timeout(), open.done());
+        calls.ask(member, open.request(), open.call(), open.done());
     }
 
     /** Completes each request in its own task, so that an exception in one callback cannot block the others. */

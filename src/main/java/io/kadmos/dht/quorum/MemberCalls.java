@@ -49,11 +49,11 @@ public final class MemberCalls {
      * {@link #ask}, but within twice the timeout, because a request that does not fit into the batched response is
      * resent.
      */
-    public void list(Member member, Request query, Duration timeout, Consumer<CallResult> done) {
+    public void list(Member member, Request query, Call call, Consumer<CallResult> done) {
         if (query instanceof RowsRequest rows && !(rows instanceof Request.ListStateTransfer page && page.isLong())) {
-            listings.ask(member, rows, timeout, done);
+            listings.ask(member, rows, call, done);
         } else {
-            ask(member, query, timeout, done);
+            ask(member, query, call, done);
         }
     }
 

@@ -7,7 +7,7 @@ import io.kadmos.dht.message.Response;
 /** The result of an RPC. Every call completes exactly once (protocol.md W8). */
 public sealed interface CallResult {
 
-    /** The peer runs an older release that does not support the request. */
+    /** The peer's protocol does not have the request. */
     CallResult UNSUPPORTED = new Refused("unsupported");
 
     /** The peer responded. The round-trip time includes the peer's processing time. */

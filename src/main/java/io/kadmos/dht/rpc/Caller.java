@@ -14,7 +14,8 @@ public interface Caller {
 
     /**
      * Sends a request; an unidentified contact means whichever node is at its endpoint. Calls {@code done} exactly
-     * once, within the call's timeout, even on close, and never before this method returns (protocol.md W8).
+     * once, within the call's timeout, even on close, and never before this method returns (protocol.md W8). The
+     * timeout of a bulk call restarts while pages arrive (protocol.md W20).
      */
     void call(Contact to, Request request, Call call, Consumer<CallResult> done);
 

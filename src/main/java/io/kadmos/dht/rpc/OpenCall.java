@@ -28,7 +28,8 @@ final class OpenCall implements Comparable<OpenCall> {
     private final PeerTiming peer;
     private final Consumer<CallResult> done;
     private final long sinceNanos;
-    private final long deadlineNanos;
+    private long deadlineNanos;
+    private long progressNanos;
     /** The latest transmission; null for a call to this node itself. */
     private @Nullable MessageDelivery sending;
     private boolean arrived;
@@ -46,6 +47,7 @@ final class OpenCall implements Comparable<OpenCall> {
         this.done = done;
         this.sinceNanos = sinceNanos;
         this.deadlineNanos = sinceNanos + envelope.deadlineMillis() * 1_000_000L;
+        this.progressNanos = sinceNanos;
         this.dueNanos = deadlineNanos;
     }
 
@@ -82,8 +84,26 @@ final class OpenCall implements Comparable<OpenCall> {
         return sinceNanos;
     }
 
-    long deadlineNanos() {
-        return deadlineNanos;
+    boolean isBulk() {
+        return envelope.isBulk();
+    }
+
+    /** Whether the caller no longer needs a response. */
+    boolean isAbandoned() {
+        return options.isAbandoned().getAsBoolean();
+    }
+
+    /** Records that a page arrived at this time, for which this bulk call has had to wait (protocol.md W20). */
+    void progressed(long uptimeNanos) {
+        progressNanos = Math.max(progressNanos, uptimeNanos);
+    }
+
+    /** Whether the call has timed out. If it is still needed, its timeout first restarts at its latest progress. */
+    boolean checkTimeout(long nowNanos) {
+        if (deadlineNanos <= nowNanos && progressNanos > sinceNanos && !isAbandoned()) {
+            deadlineNanos = progressNanos + envelope.deadlineMillis() * 1_000_000L;
+        }
+        return deadlineNanos <= nowNanos;
     }
 
     /** When the call must be checked. */
@@ -118,10 +138,11 @@ final class OpenCall implements Comparable<OpenCall> {
 
     /**
      * Whether the response is a valid round-trip sample: the request was sent once, in one datagram (Karn's algorithm,
-     * protocol.md W9), and the peer cannot have queued it, as it may a PREPARE (protocol.md R23).
+     * protocol.md W9), and neither node can have queued it, as they may a bulk call or a PREPARE (protocol.md R23).
      */
     boolean wasSentOnce() {
-        return sends == 1 && leftInOneDatagram() && heldNanos() == 0 && !(request() instanceof Request.Prepare);
+        return sends == 1 && leftInOneDatagram() && heldNanos() == 0 && !isBulk()
+                && !(request() instanceof Request.Prepare);
     }
 
     /** How long the peer may hold the request until it has something to report. */

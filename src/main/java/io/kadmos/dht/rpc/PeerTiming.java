@@ -7,6 +7,7 @@ final class PeerTiming {
 
     private final RoundTripEstimator roundTrip;
     private final LowestRoundTrip lowest = new LowestRoundTrip();
+    private final BulkCalls bulk = new BulkCalls();
     private int inFlight;
     private boolean isOverdue;
     private long overdueSinceNanos;
@@ -25,6 +26,10 @@ final class PeerTiming {
 
     LowestRoundTrip lowest() {
         return lowest;
+    }
+
+    BulkCalls bulk() {
+        return bulk;
     }
 
     int inFlight() {

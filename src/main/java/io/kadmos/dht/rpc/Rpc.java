@@ -74,7 +74,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         boolean hasLost(Contact contact);
 
         /** Whether a process is too old for this cluster; this node serves only its handshakes (protocol.md U4). */
-        boolean isTooOld(Contact contact);
+        boolean rejectsVersionOf(Contact contact);
 
         /**
          * Starts a handshake with a peer that has not shown its cluster, or that serves only this node's handshakes,
@@ -263,7 +263,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         switch (envelope.message()) {
             case Request request when peers.get().hasLost(from) && !(request instanceof Request.Hello) ->
                 server.contest(from, envelope.requestId());
-            case Request request when peers.get().isTooOld(from) && !(request instanceof Request.Hello) ->
+            case Request request when peers.get().rejectsVersionOf(from) && !(request instanceof Request.Hello) ->
                 server.refuse(from, envelope.requestId());
             case Request _ when !reached -> server.refuse(from, envelope.requestId());
             case Request request -> server.received(from, envelope, request);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -16,6 +17,7 @@ import io.kadmos.dht.call.RequestTrace;
 import io.kadmos.dht.channel.Alarm;
 import io.kadmos.dht.channel.Channel;
 import io.kadmos.dht.channel.SenderInstance;
+import io.kadmos.dht.channel.Traffic;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.id.Contact;
@@ -47,7 +49,7 @@ import io.kadmos.dht.runtime.EventLoop;
  * The channel retransmits the parts of a large request itself, so the client does not resend such a request while its
  * parts are in flight. Once the peer has acknowledged all parts, only the response can be missing, and the client sends
  * a short reminder instead of the request. A large request for which the channel has no memory waits in
- * {@link WaitingCalls}, which does not count as a transmission.
+ * {@link WaitingCalls}, which does not count as a transmission. The calls of bulk transfers wait in {@link BulkCalls}.
  *
  * <p>
  * Every call completes exactly once. A timeout or refusal does not mean that the request had no effect, because the
@@ -122,14 +124,16 @@ final class RpcClient {
             Consumer<CallResult> done) {
         long timeoutMillis = Math.min(call.timeout().toMillis(), MAX_DEADLINE_MILLIS);
         PeerTiming peer = peers.of(to.id());
+        boolean isBulk = call.isBulk() && !to.id().equals(channel.self());
         if (closed || timeoutMillis <= 0) {
             loop.execute(() -> complete(request, done, new CallResult.TimedOut(), Duration.ZERO));
-        } else if (peer.inFlight() >= MAX_IN_FLIGHT_PER_PEER && !(request instanceof Request.Hello)) {
+        } else if ((peer.inFlight() >= MAX_IN_FLIGHT_PER_PEER && !(request instanceof Request.Hello))
+                || (isBulk && peer.bulk().isFull())) {
             // A handshake is exempt, because the responses to all those calls may be waiting for it.
             loop.execute(() -> complete(request, done, TOO_MANY, Duration.ZERO));
         } else {
             Envelope envelope = new Envelope(nextRequestId++, (int) timeoutMillis, clock.latest(), request,
-                    trace);
+                    trace, isBulk);
             begin(new OpenCall(to, envelope, call, peer, done, nowNanos()), request);
         }
     }
@@ -190,11 +194,29 @@ final class RpcClient {
         if (call.to().id().equals(channel.self())) {
             loop.execute(() -> server.handleOwn(call.to(), request,
                     response -> loop.execute(() -> responded(call, response))));
+        } else if (call.isBulk()) {
+            budget.callBegan();
+            call.peer().bulk().add(call);
+            startBulkCalls(call.peer());
         } else {
             budget.callBegan();
             send(call, nowNanos());
         }
         recheck(call);
+    }
+
+    /** Sends the bulk calls that fit into the window, except for those whose responses are no longer needed. */
+    private void startBulkCalls(PeerTiming peer) {
+        peer.bulk().startNext().ifPresent(call -> {
+            byDueTime.remove(call);
+            if (call.isAbandoned() || call.checkTimeout(nowNanos())) {
+                loop.execute(() -> end(call, new CallResult.TimedOut()));
+            } else {
+                send(call, nowNanos());
+                recheck(call);
+            }
+            startBulkCalls(peer);
+        });
     }
 
     /** The request of a pending call; null if no call has this ID. */
@@ -244,6 +266,10 @@ final class RpcClient {
             waiting.remove(call);
             call.peer().callEnded();
             call.abandonSending();
+            if (call.isBulk() && !closed) {
+                call.peer().bulk().ended(call, result, nowNanos());
+                startBulkCalls(call.peer());
+            }
             complete(call.request(), call.done(), result, elapsed(call));
         }
     }
@@ -264,10 +290,14 @@ final class RpcClient {
         long nowNanos = nowNanos();
         while (!byDueTime.isEmpty() && byDueTime.first().dueNanos() <= nowNanos) {
             OpenCall call = byDueTime.removeFirst();
-            if (call.deadlineNanos() <= nowNanos) {
+            OptionalLong lastPart = call.isBulk()
+                    ? call.peer().bulk().lastPartNanos(call, channel)
+                    : OptionalLong.empty();
+            lastPart.ifPresent(call::progressed);
+            if (call.checkTimeout(nowNanos)) {
                 end(call, new CallResult.TimedOut());
             } else {
-                overdue(call, nowNanos);
+                overdue(call, lastPart.isPresent(), nowNanos);
                 byDueTime.add(call);
             }
         }
@@ -280,9 +310,11 @@ final class RpcClient {
         }
     }
 
-    /** Retransmits a request that may be lost, unless its parts are in flight. */
-    private void overdue(OpenCall call, long nowNanos) {
-        if (call.isBeingMoved()) {
+    /** Retransmits a request that may be lost, unless its parts or the pages that it awaits are in flight. */
+    private void overdue(OpenCall call, boolean arePagesArriving, long nowNanos) {
+        if (call.sends() == 0 || waiting.contains(call)) {
+            call.waitForDeadline();
+        } else if (call.isBeingMoved() || arePagesArriving) {
             call.recheckAt(nowNanos + call.peer().roundTrip().timeoutNanos());
         } else {
             if (call.leftInOneDatagram() && call.sends() < QUICK_SENDS) {
@@ -319,7 +351,10 @@ final class RpcClient {
     }
 
     private void transmit(OpenCall call, byte[] message, long nowNanos) {
-        call.sent(call.isReaction() ? channel.reply(call.to(), message) : channel.send(call.to(), message), nowNanos);
+        Traffic traffic = call.isBulk() ? Traffic.BULK : Traffic.ORDINARY;
+        call.sent(call.isReaction()
+                ? channel.reply(call.to(), message, traffic)
+                : channel.send(call.to(), message, traffic), nowNanos);
     }
 
     private void recheck(OpenCall call) {

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.channel.Channel;
 import io.kadmos.dht.channel.MessageDelivery;
+import io.kadmos.dht.channel.Traffic;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.message.Envelope;
@@ -163,7 +164,7 @@ final class RpcServer {
     private boolean repeatResponse(Contact caller, ExchangeId id, long nowNanos) {
         return switch (recent.find(id, nowNanos)) {
             case ResponseCache.Found.Repeat(var cached) -> {
-                channel.reply(caller, cached.array());
+                channel.reply(caller, cached.array(), Traffic.ORDINARY);
                 yield true;
             }
             case ResponseCache.Found.OnItsWay() -> true;
@@ -194,7 +195,7 @@ final class RpcServer {
                     response.typeName(), elapsed));
         }
         if (bytes != null) {
-            MessageDelivery sending = channel.reply(exchange.caller, bytes);
+            MessageDelivery sending = channel.reply(exchange.caller, bytes, exchange.traffic);
             if (channel.isUnverified(exchange.caller.endpoint())) {
                 return;
             }
@@ -209,7 +210,7 @@ final class RpcServer {
     }
 
     private void respond(Contact caller, ExchangeId id, Response response) {
-        channel.reply(caller, encode(id, response));
+        channel.reply(caller, encode(id, response), Traffic.ORDINARY);
     }
 
     private byte[] encode(ExchangeId id, Response response) {
@@ -240,6 +241,7 @@ final class RpcServer {
         private final @Nullable TraceContext trace;
         private final String type;
         private final Request request;
+        private final Traffic traffic;
         private final long sinceNanos;
         private final long deadlineNanos;
 
@@ -249,6 +251,7 @@ final class RpcServer {
             this.trace = envelope.trace();
             this.type = request.typeName();
             this.request = request;
+            this.traffic = envelope.isBulk() ? Traffic.BULK : Traffic.ORDINARY;
             this.sinceNanos = nowNanos;
             this.deadlineNanos = nowNanos + envelope.deadlineMillis() * 1_000_000L;
         }

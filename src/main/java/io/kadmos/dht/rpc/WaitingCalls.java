@@ -54,6 +54,10 @@ final class WaitingCalls {
         return mustWait;
     }
 
+    boolean contains(OpenCall call) {
+        return calls.containsKey(call);
+    }
+
     /** Removes a call if it is waiting. */
     void remove(OpenCall call) {
         Integer length = calls.isEmpty() ? null : calls.remove(call);

@@ -24,9 +24,10 @@ import io.kadmos.dht.record.Member;
  * many others have verified it.
  *
  * <p>
- * There are two complications. The disk is not trusted while another live process uses it or a copy of it
- * (protocol.md B8). And if this node is the only member of a slot, nobody can verify the disk, so it is trusted there
- * only after {@link #trustAsSoleReplica}. This class does no I/O.
+ * There are three complications. The disk is not trusted while another live process uses it or a copy of it
+ * (protocol.md B8), or while it must keep an earlier format (protocol.md U4). And if this node is the only member of a
+ * slot, nobody can verify the disk, so it is trusted there only after {@link #trustAsSoleReplica}.
+ * This class does no I/O.
  */
 public final class DiskTrust {
 
@@ -39,6 +40,7 @@ public final class DiskTrust {
     private boolean isRolledBack;
     private @Nullable String competitor;
     private boolean isTrustedAsSoleReplica;
+    private boolean isSuspended;
     private long revision;
 
     /**
@@ -55,7 +57,7 @@ public final class DiskTrust {
     public boolean covers(Configuration configuration) {
         boolean isAlone = configuration.members().size() == 1;
         boolean isPair = configuration.members().size() == 2;
-        return !isContradicted() && (isTrustedAsSoleReplica || !isAlone)
+        return !isContradicted() && !isSuspended && (isTrustedAsSoleReplica || !isAlone)
                 && Votes.cast(configuration, member -> isConfirmedBy(member) || (isPair && excused.contains(member)))
                         .isWon();
     }
@@ -84,6 +86,17 @@ public final class DiskTrust {
     public void contested(String by) {
         revision++;
         competitor = by;
+    }
+
+    /** Whether the disk serves no slot for now. */
+    public boolean isSuspended() {
+        return isSuspended;
+    }
+
+    /** Sets whether the disk serves no slot for now, so that no row is stored on it. */
+    public void suspend(boolean suspended) {
+        revision++;
+        isSuspended = suspended;
     }
 
     /** The disk's write count at the start. */

@@ -20,10 +20,10 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
+import io.kadmos.dht.record.BootstrapFlags;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -61,7 +61,7 @@ public final class SlotTable {
     /** Never iterated. */
     private final Set<Slot> activating = new HashSet<>();
     private Consumer<Slot> listener = slot -> {};
-    private @Nullable FeatureSet bootstrapFeatures;
+    private @Nullable BootstrapFlags bootstrapFlags;
     private SlotSpace space = SlotSpace.DEFAULT;
     private SlotState[] states = new SlotState[0];
     /** Cached; cleared when a configuration may have changed. */
@@ -105,16 +105,16 @@ public final class SlotTable {
         });
     }
 
-    /** The features of the bootstrap record, which this node must have. It does if it knows any configuration. */
-    public FeatureSet bootstrapFeatures() {
-        return Objects.requireNonNull(bootstrapFeatures, "no bootstrap record");
+    /** The flags of the bootstrap record, which this node must have. It does if it knows any configuration. */
+    public BootstrapFlags bootstrapFlags() {
+        return Objects.requireNonNull(bootstrapFlags, "no bootstrap record");
     }
 
     /** Uses the configurations of epoch 1 for all slots that have no newer durable state (protocol.md F8). */
     public void adopt(BootstrapRecord bootstrapRecord) {
         space = bootstrapRecord.slots();
         rows.segments().use(space);
-        bootstrapFeatures = bootstrapRecord.features();
+        bootstrapFlags = bootstrapRecord.flags();
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
                 SlotState.first(bootstrapRecord.configuration(slot), self))).toArray(SlotState[]::new);
         durable = Map.of();

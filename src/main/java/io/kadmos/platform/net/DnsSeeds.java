@@ -4,9 +4,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,9 +32,10 @@ public final class DnsSeeds implements Seeds {
     private final EventLoop loop;
     private final List<Consumer<List<Endpoint>>> waiting = new ArrayList<>();
     private List<String> unresolved = List.of();
+    private Map<Endpoint, String> names = Map.of();
     private @Nullable Duration loggedAt;
 
-    private record Resolution(List<Endpoint> endpoints, List<String> unresolved) {}
+    private record Resolution(SequencedMap<Endpoint, String> endpoints, List<String> unresolved) {}
 
     /** Seeds that are resolved at each call. */
     public DnsSeeds(List<SeedAddress> addresses, EventLoop loop) {
@@ -58,7 +60,13 @@ public final class DnsSeeds implements Seeds {
         return unresolved;
     }
 
+    @Override
+    public String nameOf(Endpoint address) {
+        return names.getOrDefault(address, address.toString());
+    }
+
     private void complete(Resolution resolution) {
+        names = resolution.endpoints;
         unresolved = resolution.unresolved;
         if (!unresolved.isEmpty() && (loggedAt == null || loop.uptime().minus(loggedAt).compareTo(LOG_INTERVAL) >= 0)) {
             loggedAt = loop.uptime();
@@ -67,22 +75,22 @@ public final class DnsSeeds implements Seeds {
         }
         List<Consumer<List<Endpoint>>> callbacks = List.copyOf(waiting);
         waiting.clear();
-        callbacks.forEach(each -> each.accept(resolution.endpoints));
+        callbacks.forEach(each -> each.accept(List.copyOf(resolution.endpoints.keySet())));
     }
 
     private Resolution resolveAll() {
         List<String> failed = new ArrayList<>();
-        SequencedSet<Endpoint> endpoints = new LinkedHashSet<>();
+        SequencedMap<Endpoint, String> endpoints = new LinkedHashMap<>();
         for (SeedAddress each : addresses) {
             try {
                 for (InetAddress address : InetAddress.getAllByName(each.host())) {
-                    endpoints.add(Endpoint.of(address.getAddress(), each.port()));
+                    endpoints.putIfAbsent(Endpoint.of(address.getAddress(), each.port()), each.toString());
                 }
             } catch (UnknownHostException e) {
                 LOG.debug("cannot resolve seed {}: {}", each, e.getMessage());
                 failed.add(each.toString());
             }
         }
-        return new Resolution(List.copyOf(endpoints), List.copyOf(failed));
+        return new Resolution(endpoints, List.copyOf(failed));
     }
 }

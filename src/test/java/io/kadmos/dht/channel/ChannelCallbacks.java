@@ -9,8 +9,8 @@ public final class ChannelCallbacks {
 
     private ChannelCallbacks() {}
 
-    /** Callbacks that only report events. The channel probes no path. */
+    /** Callbacks that only report events. */
     public static Channel.Callbacks reportingTo(Consumer<NodeEvent> events) {
-        return new Channel.Callbacks(events, _ -> {}, _ -> {}, _ -> false);
+        return new Channel.Callbacks(events, _ -> {}, _ -> {});
     }
 }

@@ -1,5 +1,6 @@
 package io.kadmos.dht.channel;
 
+import static io.kadmos.dht.channel.Traffic.ORDINARY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -73,7 +74,7 @@ class CongestionTest {
         for (int milli = 0; milli < 4_000; milli++) {
             for (int i = 0; i < senders.size(); i++) {
                 if (sendings.get(i).state() != MessageDelivery.State.UNDER_WAY) {
-                    sendings.set(i, senders.get(i).channel().send(receiver.contact(), new byte[LARGE]));
+                    sendings.set(i, senders.get(i).channel().send(receiver.contact(), new byte[LARGE], ORDINARY));
                 }
             }
             stage.run(Duration.ofMillis(1));
@@ -89,13 +90,31 @@ class CongestionTest {
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);
         for (int i = 0; i < 12; i++) {
-            sender.channel().send(receiver.contact(), new byte[LARGE]);
+            sender.channel().send(receiver.contact(), new byte[LARGE], ORDINARY);
         }
         for (int milli = 0; milli < 800; milli++) {
-            sender.channel().send(receiver.contact(), new byte[SMALL]);
+            sender.channel().send(receiver.contact(), new byte[SMALL], ORDINARY);
             stage.run(Duration.ofMillis(1));
         }
         assertThat(smallOnes(receiver)).as("seed %d", seed).isGreaterThan(790);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BULK, ORDINARY", "ORDINARY, BULK"})
+    void neitherKindOfTrafficWaitsForTheOther(Traffic busy, Traffic late) {
+        FakeNetwork stage = new FakeNetwork(1).latency(Duration.ofMillis(80), Duration.ZERO)
+                .links(() -> new Link(4, QUEUE_BYTES));
+        Station receiver = new Station(stage, 1);
+        Station sender = new Station(stage, 2);
+        for (int i = 0; i < 16; i++) {
+            sender.channel().send(receiver.contact(), new byte[256 << 10], busy);
+        }
+        stage.run(Duration.ofSeconds(2));
+
+        MessageDelivery value = sender.channel().send(receiver.contact(), new byte[8 << 10], late);
+        stage.run(Duration.ofMillis(400));
+
+        assertThat(value.state()).isEqualTo(MessageDelivery.State.DELIVERED);
     }
 
     @Test
@@ -110,7 +129,7 @@ class CongestionTest {
     void theLossOfAWholeFlightCostsNoTimeout() {
         FakeNetwork stage = new FakeNetwork(1).latency(STEP, Duration.ZERO);
         Station receiver = new Station(stage, 1);
-        MessageDelivery sending = new Station(stage, 2).channel().send(receiver.contact(), new byte[LARGE]);
+        MessageDelivery sending = new Station(stage, 2).channel().send(receiver.contact(), new byte[LARGE], ORDINARY);
         stage.run(STEP.multipliedBy(10));
         stage.lossRate(1).run(STEP);
         stage.lossRate(0);
@@ -139,7 +158,7 @@ class CongestionTest {
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);
         for (int i = 0; i < 8; i++) {
-            sender.channel().send(receiver.contact(), new byte[LARGE]);
+            sender.channel().send(receiver.contact(), new byte[LARGE], ORDINARY);
         }
         runUntil(stage, () -> receiver.messages().size() == 8);
         return 8.0 * 8 * LARGE / stage.uptime().toNanos() * 1_000;
@@ -147,7 +166,7 @@ class CongestionTest {
 
     private static Duration delivery(FakeNetwork stage, Station sender, Station receiver) {
         Duration start = stage.uptime();
-        MessageDelivery sending = sender.channel().send(receiver.contact(), new byte[LARGE / 16]);
+        MessageDelivery sending = sender.channel().send(receiver.contact(), new byte[LARGE / 16], ORDINARY);
         runUntil(stage, () -> sending.state() == MessageDelivery.State.DELIVERED);
         return stage.uptime().minus(start);
     }

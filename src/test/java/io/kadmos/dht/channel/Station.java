@@ -2,7 +2,6 @@ package io.kadmos.dht.channel;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.DropReason;
@@ -22,10 +21,10 @@ final class Station implements AutoCloseable {
     private final List<NodeEvent> events = new ArrayList<>();
     private final Contact contact;
     private final Channel channel;
-    private Predicate<Id> understandsProbes = _ -> false;
 
+    /** A station that probes no path. */
     Station(FakeNetwork stage, int number) {
-        this(stage, number, ChannelSettings.DEFAULT, CLUSTER, KEYRING);
+        this(stage, number, withoutProbes(ChannelSettings.DEFAULT), CLUSTER, KEYRING);
     }
 
     Station(FakeNetwork stage, int number, ChannelSettings settings, String cluster, Keyring keyring) {
@@ -33,7 +32,7 @@ final class Station implements AutoCloseable {
                 Endpoint.of(new byte[]{127, 0, 0, (byte) number}, 7400));
         Credentials credentials = new Credentials(cluster, contact.id(), keyring);
         channel = new Channel(settings, credentials, stage, stage.wire(contact.endpoint()), stage.random(),
-                new Channel.Callbacks(events::add, _ -> {}, _ -> {}, peer -> understandsProbes.test(peer)));
+                new Channel.Callbacks(events::add, _ -> {}, _ -> {}));
         stage.neighbours().forEach(channel::prove);
         channel.start((from, _, message, _) -> {
             messages.add(Bytes.read(message, message.remaining()));
@@ -41,8 +40,9 @@ final class Station implements AutoCloseable {
         });
     }
 
-    void discoverPathsTo(Predicate<Id> peers) {
-        understandsProbes = peers;
+    private static ChannelSettings withoutProbes(ChannelSettings usual) {
+        return new ChannelSettings(usual.maxDatagramBytes(), usual.reassemblyBytes(), usual.sendingBytes(),
+                usual.largeMessageIdle(), false, usual.ciphers());
     }
 
     Contact contact() {

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
@@ -82,7 +83,7 @@ class ListingCallsTest {
     }
 
     private void ask(MemberCalls calls, List<ListRows> requests) {
-        requests.forEach(request -> calls.list(MEMBER, request, Duration.ofSeconds(1), results::add));
+        requests.forEach(request -> calls.list(MEMBER, request, Call.within(Duration.ofSeconds(1)), results::add));
         loop.fireTimers();
     }
 

@@ -33,7 +33,7 @@ public final class AdmittedPeers implements Rpc.Peers, Rpc.Readings {
     }
 
     @Override
-    public boolean isTooOld(Contact contact) {
+    public boolean rejectsVersionOf(Contact contact) {
         return false;
     }
 

@@ -1,5 +1,6 @@
 package io.kadmos.dht.rpc;
 
+import static io.kadmos.dht.channel.Traffic.ORDINARY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -17,7 +18,7 @@ class ResponseCacheTest {
     private final ResponseCache responses = new ResponseCache();
     private final FakeNetwork stage = new FakeNetwork(1);
     private final Asker asker = new Asker(stage, 1);
-    private final MessageDelivery sent = asker.channel().send(asker.contact(), new byte[1]);
+    private final MessageDelivery sent = asker.channel().send(asker.contact(), new byte[1], ORDINARY);
 
     @Test
     void keepsNoMoreThanTheBoundInNumber() {

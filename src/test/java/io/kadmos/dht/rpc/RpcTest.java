@@ -1,5 +1,6 @@
 package io.kadmos.dht.rpc;
 
+import static io.kadmos.dht.channel.Traffic.ORDINARY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -136,9 +137,9 @@ class RpcTest {
     void respondsToARepeatedRequestWithoutRunningItAgain() {
         respondToPings();
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, PING));
-        alice.channel().send(bob.contact(), request);
+        alice.channel().send(bob.contact(), request, ORDINARY);
         stage.run(SECOND);
-        alice.channel().send(bob.contact(), request);
+        alice.channel().send(bob.contact(), request, ORDINARY);
         stage.run(SECOND);
         assertThat(served).hasSize(1);
         assertThat(stage.sent()).hasSize(4);
@@ -153,9 +154,9 @@ class RpcTest {
         });
         Request query = new Request.Query(new SlotEpoch(new Slot(1), 1), Key.of("k"), BodyInclusion.IF_SMALL);
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, query));
-        alice.channel().send(bob.contact(), request);
+        alice.channel().send(bob.contact(), request, ORDINARY);
         stage.run(SECOND);
-        alice.channel().send(bob.contact(), request);
+        alice.channel().send(bob.contact(), request, ORDINARY);
         stage.run(SECOND);
         assertThat(reads).containsExactly(query, query);
         assertThat(stage.sent()).hasSize(4);
@@ -165,9 +166,9 @@ class RpcTest {
     void forgetsResponsesAfterTenSeconds() {
         respondToPings();
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, PING));
-        alice.channel().send(bob.contact(), request);
+        alice.channel().send(bob.contact(), request, ORDINARY);
         stage.run(Duration.ofSeconds(11));
-        alice.channel().send(bob.contact(), request);
+        alice.channel().send(bob.contact(), request, ORDINARY);
         stage.run(SECOND);
         assertThat(served).hasSize(2);
     }
@@ -220,7 +221,7 @@ class RpcTest {
         bob.rpc().on(Request.Ping.class, (_, _, reply) -> responses.add(reply));
         MessageCodec codec = new MessageCodec();
         for (int i = 0; i < RpcServer.MAX_WORKING; i++) {
-            alice.channel().send(bob.contact(), codec.encode(new Envelope(i, 60_000, 0, PING)));
+            alice.channel().send(bob.contact(), codec.encode(new Envelope(i, 60_000, 0, PING)), ORDINARY);
         }
         List<CallResult> refused = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
@@ -249,7 +250,7 @@ class RpcTest {
     void returnsUnsupportedToARequestOfALaterVersion() {
         byte[] unknown = new MessageCodec().encode(new Envelope(9, 1_000, 0, PING));
         unknown[0] = 0x7e;
-        alice.channel().send(bob.contact(), unknown);
+        alice.channel().send(bob.contact(), unknown, ORDINARY);
         stage.run(SECOND);
         assertThat(stage.sent()).hasSize(2);
     }
@@ -291,11 +292,11 @@ class RpcTest {
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(Duration.ofMillis(10));
         byte[] reply = new MessageCodec().encode(new Envelope(asked.getFirst(), 0, 0, new Response.Pong(1)));
-        carol.channel().send(alice.contact(), reply);
+        carol.channel().send(alice.contact(), reply, ORDINARY);
         stage.run(Duration.ofMillis(10));
         assertThat(results).isEmpty();
-        bob.channel().send(alice.contact(), reply);
-        bob.channel().send(alice.contact(), reply);
+        bob.channel().send(alice.contact(), reply, ORDINARY);
+        bob.channel().send(alice.contact(), reply, ORDINARY);
         stage.run(Duration.ofMillis(10));
         assertThat(results).hasSize(1);
     }
@@ -352,7 +353,7 @@ class RpcTest {
 
     @Test
     void dropsAnAuthenticButMalformedMessage() {
-        alice.channel().send(bob.contact(), new byte[10]);
+        alice.channel().send(bob.contact(), new byte[10], ORDINARY);
         stage.run(SECOND);
         assertThat(bob.events()).contains(new NodeEvent.DatagramDropped(DropReason.MALFORMED));
     }

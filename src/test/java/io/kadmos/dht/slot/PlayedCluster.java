@@ -208,6 +208,7 @@ public final class PlayedCluster {
             case AnnounceTransitions(var reported) -> new Response.SlotStatuses(reported.stream()
                     .map(each -> new SlotStatus(new SlotEpoch(each.slot(), each.transition().epoch()), true))
                     .toList());
+            case Request.AskView _ -> new Response.View(0, false, List.of(), List.of());
             case AskRelease _ -> new Response.Released();
             case ListRows _ -> new Response.Rows(List.of(), false);
             case ListSlots(var requests) -> new Response.SlotsListed(

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Response;
@@ -29,7 +30,7 @@ import io.kadmos.dht.storage.RowPage;
  */
 final class ReadBack {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Call CALL = Call.within(Duration.ofSeconds(2)).inBulk();
 
     private final SlotContext context;
     private final Slot slot;
@@ -105,7 +106,7 @@ final class ReadBack {
 
         /** Lists the rows of a member up to the end of the range, and reports whether the list is complete. */
         private void list(Member member, @Nullable Key behind, Consumer<Boolean> listed) {
-            context.calls().list(member, new ListRows(new SlotEpoch(slot, members.epoch()), behind), TIMEOUT,
+            context.calls().list(member, new ListRows(new SlotEpoch(slot, members.epoch()), behind), CALL,
                     result -> responded(member, result, listed));
         }
 

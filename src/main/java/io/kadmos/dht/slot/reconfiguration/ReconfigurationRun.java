@@ -148,11 +148,12 @@ final class ReconfigurationRun {
 
     private void preCopied(CallResult result) {
         Duration now = context.loop().uptime();
-        List<Slot> copied = result instanceof CallResult.Responded(Response.PreCopied(var slots), _)
-                ? slots
-                : List.of();
-        if (copied.size() > copiedSlots) {
-            copiedSlots = copied.size();
+        Response.PreCopied report = result instanceof CallResult.Responded(Response.PreCopied response, _)
+                ? response
+                : new Response.PreCopied(List.of());
+        List<Slot> copied = report.slots();
+        if (copied.size() > copiedSlots || report.isCopying()) {
+            copiedSlots = Math.max(copiedSlots, copied.size());
             lastProgress = now;
         }
         if (copiedSlots == change.slots().size()) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.BodyInclusion;
@@ -50,7 +51,7 @@ import io.kadmos.dht.slot.SlotContext;
 final class SpaceCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpaceCheck.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Call CALL = Call.within(Duration.ofSeconds(2)).inBulk();
     /** A page may read 1 MiB from the disk. */
     private static final int CONCURRENT_SLOTS = 8;
     /** Repair and other batches can use up a member's last bytes, which it does not report at once. */
@@ -122,7 +123,7 @@ final class SpaceCheck {
         void listAfter(@Nullable Key after) {
             Map<Member, Response.Rows> pages = new LinkedHashMap<>();
             new Gather<CallResult>(sources,
-                    (member, ended) -> context.calls().list(member, new ListRows(where, after), TIMEOUT, ended),
+                    (member, ended) -> context.calls().list(member, new ListRows(where, after), CALL, ended),
                     (member, result) -> {
                         if (result instanceof CallResult.Responded(Response.Rows page, _)) {
                             pages.put(member, page);
@@ -151,7 +152,7 @@ final class SpaceCheck {
                         .filter(member -> !newest.getValue().equals(row.getValue().get(member))).toList();
                 if (!behind.isEmpty()) {
                     context.calls().ask(newest.getKey(), new Query(where, row.getKey(), BodyInclusion.IF_SMALL),
-                            TIMEOUT,
+                            CALL,
                             result -> reserve(behind, neededBytes(result), () -> compareNext(rows, last)));
                     return;
                 }

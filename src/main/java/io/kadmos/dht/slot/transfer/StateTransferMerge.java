@@ -104,30 +104,46 @@ final class StateTransferMerge {
         if (sealing.grant(member)) {
             sealed.put(member, page);
         }
-        boolean lacksOwn = previous.contains(self) && !sealing.hasGranted(self);
-        return !sealing.isWon() || lacksOwn
-                ? Optional.empty()
-                : merged(sealed, readable, previous.epoch());
+        return areSealedPagesEnough() ? merged(sealed, readable, previous.epoch()) : Optional.empty();
+    }
+
+    private boolean areSealedPagesEnough() {
+        return sealing.isWon() && (!previous.contains(self) || sealing.hasGranted(self));
     }
 
     /**
-     * The merge when no further page will arrive, without the keys that are corrupt on every member. Each member keeps
-     * its corrupt row, so such a key stays blocked while the others are served. This is impossible with a joining
-     * replica, which has no such row and would treat the key as absent.
+     * The merge when no further page will arrive. If neither the active nor the sealed members can read all keys, it
+     * ends at the first corrupt key, so that the next page can take the next one from the other members.
      */
     Optional<Merged> keepingCorruption(List<Member> next) {
         Map<Member, StateTransferPage> all = new HashMap<>(sealed);
         all.putAll(active);
+        Merged whole = new Merged(List.of(), end(all), corruptEverywhere(all, next));
+        return fromEitherSources(whole).or(() -> all.values().stream().flatMap(page -> page.corrupt().stream())
+                .filter(whole::decides).min(Key.BY_ID)
+                .flatMap(first -> fromEitherSources(new Merged(List.of(), first, whole.corrupt()))));
+    }
+
+    /**
+     * The keys that are corrupt on every member. Each member keeps its corrupt row, so such a key stays blocked while
+     * the others are served. This is impossible with a joining replica, which has no such row and would treat the key
+     * as absent.
+     */
+    private Set<Key> corruptEverywhere(Map<Member, StateTransferPage> all, List<Member> next) {
         StateTransferPage own = sealed.get(self);
         if (own == null || !previous.members().containsAll(next) || !all.keySet().containsAll(previous.members())) {
-            return Optional.empty();
+            return Set.of();
         }
-        Set<Key> everywhere = own.corrupt().stream()
+        return own.corrupt().stream()
                 .filter(key -> all.values().stream().allMatch(page -> page.corrupt().contains(key)))
                 .collect(Collectors.toSet());
-        Merged range = new Merged(List.of(), end(all), everywhere);
+    }
+
+    private Optional<Merged> fromEitherSources(Merged range) {
         Optional<Merged> ofActive = active.isEmpty() ? Optional.empty() : within(range, active, 1, 0);
-        return ofActive.isEmpty() && sealing.isWon() ? within(range, sealed, readable, previous.epoch()) : ofActive;
+        return ofActive.isEmpty() && areSealedPagesEnough()
+                ? within(range, sealed, readable, previous.epoch())
+                : ofActive;
     }
 
     /**

@@ -59,14 +59,6 @@ class DrainReleaseTest {
     }
 
     @Test
-    void doesNotWaitForAMemberOfAnOlderRelease() {
-        cluster.reply(AskRelease.class, _ -> new Response.Unsupported());
-        releases.ask();
-        cluster.pass(MOMENT);
-        assertThat(releases.awaited()).isEmpty();
-    }
-
-    @Test
     void keepsTheOtherMemberOfASlotOfTwoButNotAnotherDiskOfItsNode() {
         cluster.place(1, List.of(cluster.self, departing));
         assertThat(isReleased(departing)).isFalse();

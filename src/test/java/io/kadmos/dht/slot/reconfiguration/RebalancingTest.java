@@ -33,7 +33,7 @@ class RebalancingTest {
     private final PlayedCluster cluster = new PlayedCluster();
     private final Set<Slot> toRenew = new HashSet<>();
     private final Set<Member> abandoned = new HashSet<>();
-    private final OwnView view = new OwnView(cluster.context, cluster.membership, _ -> false, abandoned::contains);
+    private final OwnView view = new OwnView(cluster.context, cluster.membership, abandoned::contains);
     private final Rebalancing rebalancing = new Rebalancing(cluster.context, cluster.membership, toRenew::contains,
             view, new PeerViews(cluster.context, cluster.membership, view), _ -> Optional.empty());
 

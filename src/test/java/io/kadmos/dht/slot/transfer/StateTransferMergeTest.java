@@ -184,6 +184,28 @@ class StateTransferMergeTest {
         assertThat(stuck(sealed, worse, worse).keepingCorruption(PREVIOUS.members())).isEmpty();
     }
 
+    @Test
+    void aPageEndsAtACorruptKeyIfTheNextOneNeedsOtherSources() {
+        RowDigest first = row(FIRST, EPOCH, 1);
+        RowDigest second = row(SECOND, EPOCH, 1);
+        assertThat(stuck(page(first, second), corrupt(SECOND, first), active(corrupt(FIRST, second)))
+                .keepingCorruption(PREVIOUS.members())).contains(new Merged(List.of(new Winner(first, A)), FIRST));
+        assertThat(stuck(page(first, second), corrupt(FIRST, second), active(corrupt(SECOND, first)))
+                .keepingCorruption(PREVIOUS.members())).contains(new Merged(List.of(new Winner(first, C)), FIRST));
+    }
+
+    @Test
+    void aShorterPageStillNeedsTheOwnPageAndEnoughIntactCopies() {
+        RowDigest first = row(FIRST, EPOCH, 1);
+        assertThat(stuck(page(first), corrupt(FIRST), active(corrupt(FIRST))).keepingCorruption(PREVIOUS.members()))
+                .isEmpty();
+        StateTransferMerge withoutOwn = stuck();
+        withoutOwn.add(B, page(first));
+        withoutOwn.add(C, page(first));
+        withoutOwn.add(JOINER, active(corrupt(FIRST)));
+        assertThat(withoutOwn.keepingCorruption(List.of(A, B, JOINER))).isEmpty();
+    }
+
     /** Returns the merge on a after adding these pages from a, b and c, which must not be enough to complete it. */
     private static StateTransferMerge stuck(StateTransferPage... pages) {
         StateTransferMerge staying = new StateTransferMerge(A, PREVIOUS, PREVIOUS.half());
