@@ -353,7 +353,7 @@ tests:
           - exp_labels: {severity: critical, job: kadmos}
             exp_annotations:
               summary: '2% of all operations fail or have an unknown outcome.'
-              description: The 503 responses state the cause.
+              description: The 503 and 520 responses state the cause.
               runbook_url: docs/troubleshooting.md#kadmosfailedoperations
 
   - name: overload, damage, rollbacks and bugs are told

@@ -8,7 +8,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -229,7 +228,7 @@ public final class ApiServer {
                     .header("Authorization", "Bearer " + account.token()).header("Accept", accept).build();
             return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             throw unavailable(e);
         } catch (ExecutionException e) {
             throw unavailable(e.getCause() == null ? e : e.getCause());

@@ -1,15 +1,13 @@
 package io.kadmos.kubernetes;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemContent;
+import org.springframework.boot.ssl.pem.PemSslStore;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 
 /**
  * The files that Kubernetes mounts into a pod for requests to the API server. They are read at every use, because
@@ -28,20 +26,13 @@ public record ServiceAccount(Path directory) {
     }
 
     /** A TLS context that trusts only the cluster's certificate authority. */
-    SSLContext trust() throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(directory.resolve("ca.crt"))) {
-            int number = 0;
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("ca-" + number++, each);
-            }
+    SSLContext trust() throws IOException {
+        try {
+            return SslBundle.of(new PemSslStoreBundle(null,
+                    PemSslStore.of(PemContent.of(text("ca.crt")).getCertificates(), null))).createSslContext();
+        } catch (IllegalStateException e) {
+            throw new IOException(directory.resolve("ca.crt") + " must be PEM certificates", e);
         }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
     }
 
     private String text(String file) throws IOException {

@@ -15,6 +15,7 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.service.limits.CachedReading;
 
 /**
  * The gauges of a node, measured at a scrape. All gauges of one scrape show the same moment. Callable from any thread.

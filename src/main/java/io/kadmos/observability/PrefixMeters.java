@@ -17,6 +17,7 @@ import java.util.function.ToDoubleFunction;
 
 import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.register.ClusterUsage;
+import io.kadmos.service.limits.CachedReading;
 import io.kadmos.service.policy.Policies;
 import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;

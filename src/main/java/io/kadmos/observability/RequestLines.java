@@ -21,6 +21,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.api.RequestActivity;
 import io.kadmos.service.api.RequestActivity.Failure;
+import io.kadmos.service.limits.CachedReading;
 
 /**
  * Logs why a request has failed or was slow, at a limited rate. The slots and the names of replicas come from the event

@@ -2,17 +2,12 @@ package io.kadmos.observability;
 
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
-import io.opentelemetry.api.metrics.MeterProvider;
-import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.ResourceConfiguration;
 import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
-import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,8 +18,8 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.node.NodeIdentity;
 
 /**
- * Sends spans to a collector, once each, through a queue of {@value #MAX_QUEUE} spans. If there are {@code OTEL_*}
- * variables, OpenTelemetry's autoconfiguration applies them. They are often set for a whole machine or namespace, so an
+ * Sends spans to a collector, once each, through a queue of {@value #MAX_QUEUE} spans. OpenTelemetry's
+ * autoconfiguration applies the {@code OTEL_*} variables. They are often set for a whole machine or namespace, so an
  * unusable one never stops the node.
  */
 final class SpanExport {
@@ -35,8 +30,8 @@ final class SpanExport {
     private static final int MAX_BATCH = 512;
     /** Short, because an operator who has just sent a request looks for its trace. */
     private static final Duration DELAY = Duration.ofSeconds(1);
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /** Without retries, which would only fill the queue. */
     private static final Map<String, String> DEFAULTS = Map.of("otel.bsp.max.queue.size", "" + MAX_QUEUE,
             "otel.bsp.max.export.batch.size", "" + MAX_BATCH, "otel.bsp.schedule.delay", "" + DELAY.toMillis(),
             "otel.bsp.export.timeout", "" + TIMEOUT.toMillis(), "otel.exporter.otlp.timeout", "" + TIMEOUT.toMillis(),
@@ -52,23 +47,14 @@ final class SpanExport {
      * whether its request is traced; otherwise chance decides.
      */
     static SdkTracerProvider to(TracingSettings settings, NodeIdentity identity) {
-        URI endpoint = settings.endpoint();
-        if (!settings.otel().isEmpty()) {
+        if (settings.endpoint() != null || !settings.otel().isEmpty()) {
             try {
                 return autoconfigured(settings, identity);
             } catch (ConfigurationException | IllegalArgumentException e) {
-                LOG.warn("ignoring all OTEL_* variables{}: {}", endpoint == null ? ", so tracing is off" : "",
-                        describe(e));
+                LOG.warn("an OTEL_* variable is invalid, so tracing is off: {}", describe(e));
             }
         }
-        if (endpoint == null) {
-            return SdkTracerProvider.builder().setSampler(Sampler.alwaysOff()).build();
-        }
-        return SdkTracerProvider.builder().setResource(resource(identity)).setSampler(sampler(settings))
-                .addSpanProcessor(BatchSpanProcessor.builder(new CollectorMonitor(exporter(endpoint), target(settings)))
-                        .setMaxQueueSize(MAX_QUEUE).setMaxExportBatchSize(MAX_BATCH).setScheduleDelay(DELAY)
-                        .setExporterTimeout(TIMEOUT).build())
-                .build();
+        return SdkTracerProvider.builder().setSampler(Sampler.alwaysOff()).build();
     }
 
     private static SdkTracerProvider autoconfigured(TracingSettings settings, NodeIdentity identity) {
@@ -111,12 +97,6 @@ final class SpanExport {
 
     private static Sampler sampler(TracingSettings settings) {
         return Sampler.parentBased(Sampler.traceIdRatioBased(settings.sample()));
-    }
-
-    /** An exporter that tries once: further tries would only fill the queue. */
-    private static SpanExporter exporter(URI endpoint) {
-        return OtlpHttpSpanExporter.builder().setEndpoint(endpoint.toString()).setConnectTimeout(CONNECT_TIMEOUT)
-                .setTimeout(TIMEOUT).setRetryPolicy(null).setMeterProvider(MeterProvider::noop).build();
     }
 
     private static Resource resource(NodeIdentity identity) {

@@ -16,11 +16,12 @@ import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.service.limits.CachedReading;
 
 final class CachedReadingTest {
 
     private static final Measurements NUMBERS = new Measurements(Readiness.Reason.READY, Map.of(),
-            new Measurements.Contacts(1, 0, 0), new NodeStatus.Slots(4096, 4096, 0, 0, 0), 7, 0,
+            new Measurements.Contacts(1, 0, 0), new NodeStatus.Slots(4096, 4096, 0, 0, 0, 0), 7, 0,
             new Measurements.Rows(3, 1, 1, false, false), 0, Duration.ZERO, PlacementStatus.NONE,
             new Measurements.Maintenance(new StorageReport(0, 0, 1), Instant.EPOCH, Set.of()));
 

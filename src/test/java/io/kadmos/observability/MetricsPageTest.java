@@ -38,12 +38,9 @@ final class MetricsPageTest {
             Boot's JVM, process and disk metrics. A summary has the series `_count`, `_sum` and `_max`; a
             histogram also has `_bucket`. The RPC timers of a `type` appear with its first request.
 
-            ## `http_server_requests_seconds`
-
-            Duration of HTTP requests, following Spring's convention.
-
-            - Type: summary
-            - Labels: `error`, `exception`, `method`, `outcome`, `status`, `uri`
+            | Metric | Type | Meaning |
+            |---|---|---|
+            | `http_server_requests_seconds` | summary | Duration of HTTP requests, with Spring's usual labels. |
             """;
     /** The labels whose values depend on the deployment. */
     private static final Map<String, String> OPEN_LABELS = Map.of("prefix", "a prefix of the policies file", "name",
@@ -51,18 +48,16 @@ final class MetricsPageTest {
             "client", "the [name of a token or identity](monitoring.md#load-by-client)");
     private static final Pattern FAMILY = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\w+ (\\w+)\n((?:\\w.*\n)*)");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
-    private static final Pattern LINE = Pattern.compile("(\\S.{0,95}|\\S+)(?: +|$)");
 
     @Test
     void isUpToDate() {
-        Map<String, String> sections = new TreeMap<>();
+        Map<String, String> rows = new TreeMap<>();
         FAMILY.matcher(scrape()).results().filter(family -> !family.group(1).endsWith("_max"))
-                .forEach(family -> sections.put(family.group(1), "\n## `" + family.group(1) + "`\n\n"
-                        + wrap(family.group(2) + ".", "\n") + "\n- Type: " + family.group(3) + "\n"
-                        + labels(family.group(4))));
+                .forEach(family -> rows.put(family.group(1), "| `%s` | %s | %s.%s |".formatted(family.group(1),
+                        family.group(3), family.group(2), labels(family.group(4))) + "\n"));
 
-        assertThat(sections).containsKeys("kadmos_bugs_total", "kadmos_readiness", "kadmos_rpc_client_seconds");
-        GeneratedPage.check(Path.of("docs/reference/metrics.md"), INTRODUCTION + String.join("", sections.values()));
+        assertThat(rows).containsKeys("kadmos_bugs_total", "kadmos_readiness", "kadmos_rpc_client_seconds");
+        GeneratedPage.check(Path.of("docs/reference/metrics.md"), INTRODUCTION + String.join("", rows.values()));
     }
 
     private static String scrape() {
@@ -97,14 +92,8 @@ final class MetricsPageTest {
         LABEL.matcher(series).results().filter(label -> !label.group(1).equals("le")).forEach(label -> labels
                 .computeIfAbsent(label.group(1), _ -> new TreeSet<>()).add("`" + label.group(2) + "`"));
         return labels.entrySet().stream()
-                .map(label -> "- " + wrap(
-                        "Label `" + label.getKey() + "`: "
-                                + OPEN_LABELS.getOrDefault(label.getKey(), String.join(", ", label.getValue())),
-                        "\n  "))
+                .map(label -> " Label `" + label.getKey() + "`: "
+                        + OPEN_LABELS.getOrDefault(label.getKey(), String.join(", ", label.getValue())) + ".")
                 .collect(Collectors.joining());
-    }
-
-    private static String wrap(String text, String separator) {
-        return LINE.matcher(text).results().map(line -> line.group(1)).collect(Collectors.joining(separator, "", "\n"));
     }
 }

@@ -190,8 +190,8 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
         RandomGenerator membership = membership(seed).split();
         Stream.of(Fault.JOINS, Fault.DRAINS, Fault.DISK_LOSSES, Fault.ROLLBACKS).filter(_ -> membership.nextBoolean())
                 .forEach(faults::add);
-        if (new SplittableRandom(seed ^ 0x76657273696f6eL).nextBoolean()) {
-            faults.add(Fault.TWO_VERSIONS);
+        if (new SplittableRandom(seed ^ 0x76657273696f6eL).nextInt(3) == 0) {
+            faults.add(Fault.OLD_BOOTSTRAP);
         }
         if (new SplittableRandom(seed ^ 0x68616e6773L).nextInt(4) == 0) {
             faults.add(Fault.HUNG_DISKS);
@@ -223,8 +223,8 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
         if (new SplittableRandom(seed ^ 0x7365636f6e64L).nextInt(5) == 0) {
             faults.add(Fault.SECOND_CLUSTER);
         }
-        if (faults.contains(Fault.DISK_COPIES)) {
-            faults.remove(Fault.TWO_VERSIONS); // a copy on an older release hears no peer and serves nothing
+        if (new SplittableRandom(seed ^ 0x7468696eL).nextInt(4) == 0) {
+            faults.add(Fault.THIN_LINKS);
         }
         return faults;
     }

@@ -14,7 +14,8 @@ import io.kadmos.dht.register.backup.ClusterSnapshot;
 
 /**
  * The keys of the whole cluster at one moment, read through a {@link Node} (protocol.md §14). Each read retries until
- * the timeout of its call, and {@link NotApplied} means that the snapshot is lost, or that the key is corrupt in it.
+ * the timeout of its call, unless its pages are still arriving. {@link NotApplied} means that the snapshot is lost, or
+ * that the key is corrupt in it.
  * The nodes keep it for a minute after the latest read, unless they run out of space. The caller must always close it.
  * Thread-safe.
  */

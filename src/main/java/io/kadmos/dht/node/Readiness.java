@@ -39,6 +39,10 @@ public record Readiness(Reason reason, String message) {
         DUPLICATE_DISK("duplicate-disk"),
         /** The node is alone in its cluster, and another cluster takes it for a member. */
         OTHER_CLUSTER("other-cluster"),
+        /** Other nodes run a version that is too old. */
+        OLD_PEERS("old-peers"),
+        /** The node lacks the authentication mode or the policies file that its cluster relies on. */
+        UNPROTECTED("unprotected"),
         /** The disk was rolled back to an earlier state. */
         ROLLED_BACK("rolled-back"),
         /** Disk operations are stalled. */

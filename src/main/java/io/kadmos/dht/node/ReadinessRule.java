@@ -46,15 +46,24 @@ final class ReadinessRule {
             + " empty its data directory and restart it, and it joins as a new member and receives its data from the"
             + " other nodes");
 
+    private static final List<Reason> LACKING_PEERS = List.of(Reason.FORMING, Reason.JOINING, Reason.ISOLATED);
+
     private ReadinessRule() {}
 
     /** Names the seeds without an address first, if they can explain why this node lacks other nodes. */
     static Readiness withUnresolvedSeeds(Readiness judged, List<String> seeds) {
-        if (seeds.isEmpty() || !List.of(Reason.FORMING, Reason.JOINING, Reason.ISOLATED).contains(judged.reason())) {
+        if (seeds.isEmpty() || !LACKING_PEERS.contains(judged.reason())) {
             return judged;
         }
         return new Readiness(judged.reason(), "these names in kadmos.peer.seeds do not resolve, so check them and DNS"
                 + " first: " + String.join(", ", seeds) + "; " + judged.message());
+    }
+
+    /** Names the nodes that are too old: as the reason, unless this node serves or has an unrelated problem. */
+    static Readiness besideOldPeers(Readiness judged, String explanation, boolean isSuspended) {
+        return isSuspended || LACKING_PEERS.contains(judged.reason())
+                ? new Readiness(Reason.OLD_PEERS, explanation)
+                : new Readiness(judged.reason(), judged.message() + "; in addition, " + explanation);
     }
 
     /** The readiness of a node with an unhealthy disk; empty if the disk is healthy. */

@@ -12,6 +12,11 @@ public interface Seeds {
     /** Resolves every configured name to all its current addresses. The callback runs on the event loop. */
     void resolve(Consumer<List<Endpoint>> found);
 
+    /** The configured seed that had this address at the latest attempt. */
+    default String nameOf(Endpoint address) {
+        return address.toString();
+    }
+
     /** The configured names that had no address at the latest attempt. */
     default List<String> unresolved() {
         return List.of();

@@ -11,11 +11,10 @@ import org.jspecify.annotations.Nullable;
  *     many replicas as the replication factor requires
  * @param unconfirmedSlots the slots that have too few members, or a member that has not confirmed its copy
  * @param waitingFor the sorted names of the nodes that have not confirmed all their slots
- * @param olderNodes the sorted names of the nodes whose version cannot confirm a slot
  * @param firstUnconfirmed the first slot that a responding node has not confirmed; null if there is none
  */
 public record ReplicationStatus(String id, boolean replicated, int unconfirmedSlots, List<String> waitingFor,
-        List<String> olderNodes, @Nullable Copy firstUnconfirmed) {
+        @Nullable Copy firstUnconfirmed) {
 
     /** One node's copy of a slot. */
     public record Copy(String node, int slot) {}

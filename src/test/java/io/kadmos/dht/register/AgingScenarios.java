@@ -37,7 +37,7 @@ public final class AgingScenarios {
         trio = script.trio;
         for (ReplicaFixture each : trio.members) {
             each.replica.rows().keyOrder().start(trio, 1);
-            new TombstoneHiding(each.context, each.replica, each.gateway().gateway(), _ -> true).start();
+            new TombstoneHiding(each.context, each.replica, each.gateway().gateway()).start();
         }
         for (int i = 0; i < OTHER_TOMBSTONES; i++) {
             trio.allHold(Key.of("a" + i), trio.tombstone(1));

@@ -76,7 +76,7 @@ public final class ReplicaFixture implements HandlerRegistry {
         HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, trio,
                 SlotSettings.DEFAULT.forgetAfter());
-        Rows rows = new Rows(disk, ceiling, 1 << 20, PlainRows.FIRST_FORMAT, key -> onCorruption.accept(key), _ -> {});
+        Rows rows = new Rows(disk, ceiling, 1 << 20, PlainRows.FORMAT, key -> onCorruption.accept(key), _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
         context = new SlotContext(table, rows, closedTimestamps, calls, trio, new SplittableRandom(number), clock,
                 SlotSettings.DEFAULT, events::add);
@@ -87,7 +87,7 @@ public final class ReplicaFixture implements HandlerRegistry {
         bootstrapRecord.members().forEach(each -> context.table().trust().seen(each, 0));
         context.table().adopt(bootstrapRecord);
         new ReplicaServer(replica, trio, _ -> ofMillis(10), () -> 0).register(this);
-        new RangeServer(replica, _ -> true).register(this);
+        new RangeServer(replica).register(this);
         new KeyChangeServer(replica, trio, context.clock(), 1).register(this);
         new RepairServer(replica).register(this);
     }

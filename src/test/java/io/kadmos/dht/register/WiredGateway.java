@@ -35,7 +35,7 @@ public final class WiredGateway {
     /** The gateway of a node that measures no round trips and looks up no slots. */
     public static RegisterClient of(SlotContext node, RegisterSettings settings, Predicate<Id> suspected,
             Supplier<TrustedTime> time) {
-        return of(node, settings, suspected, time, new EarlyWrites(_ -> false, _ -> false), () -> false);
+        return of(node, settings, suspected, time, new EarlyWrites(false), () -> false);
     }
 
     /** Like the other method, for a gateway that may send early ACCEPTs or throttle writes with a TTL. */
@@ -50,8 +50,8 @@ public final class WiredGateway {
         SlotLocator locator = new SlotLocator(node, IdleMembership.membership(),
                 new ConfigurationGossip(node, List::of, rpc));
         ClusterSpace unknownSpace = new ClusterSpace() {};
-        PreferredMembers members = new PreferredMembers(self, node.calls(), rpc,
-                new PreferredMembers.Peers(suspected, _ -> false, _ -> false, () -> unknownSpace));
+        PreferredMembers members = new PreferredMembers(node.self(), node.calls(), rpc,
+                new PreferredMembers.Peers(suspected, _ -> false, () -> unknownSpace));
         return new RegisterClient(node, locator, members, settings, new RegisterClient.Environment(time, () -> false,
                 earlyWrites, isExpiryBehind, WiredGateway::noLockHandler, _ -> Optional.empty()));
     }

@@ -16,9 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.dht.record.Feature;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.slot.placement.Shares;
 import io.kadmos.dht.slot.placement.Targets;
@@ -111,7 +110,7 @@ public final class PlacementInvariants {
 
     private boolean isBalanced() {
         return cluster.present().stream().map(cluster.nodes()::profile)
-                .allMatch(profile -> profile.announces(Feature.BALANCED_PLACEMENT, FeatureSet.NONE));
+                .allMatch(profile -> profile.rule() == NodeProfile.Rule.BALANCED);
     }
 
     /** Machines without a zone are left out while they hold no slot and three zones can hold all copies. */

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.message.BodyInclusion;
-import io.kadmos.dht.record.Feature;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.checkers.AccessChecker;
 import io.kadmos.simulation.cluster.Cluster;
@@ -62,11 +61,7 @@ public final class AccessClients {
 
     /** Whether even the changes with an unknown outcome have reached all nodes or none. */
     public boolean haveConverged() {
-        return !isActive || AccessChecker.agree(cluster.present().stream().filter(this::isGateway).toList());
-    }
-
-    private boolean isGateway(Machine machine) {
-        return machine.isServing() && cluster.nodes().profile(machine).supported().contains(Feature.STORED_ACCESS);
+        return !isActive || AccessChecker.agree(cluster.present().stream().filter(Machine::isServing).toList());
     }
 
     private void change() {
@@ -74,7 +69,7 @@ public final class AccessClients {
             return;
         }
         List<Machine> able = cluster.machines().stream()
-                .filter(machine -> machine.isServing() && machine.node().orElseThrow().isOn(Feature.STORED_ACCESS))
+                .filter(Machine::isServing)
                 .toList();
         for (int left = random.nextInt(1, 3); left > 0 && !able.isEmpty(); left--) {
             Machine through = able.get(random.nextInt(able.size()));
@@ -88,7 +83,7 @@ public final class AccessClients {
     }
 
     private void request() {
-        cluster.machines().stream().filter(this::isGateway)
+        cluster.machines().stream().filter(Machine::isServing)
                 .forEach(machine -> count("access checks served ", checker.request(machine)));
         world.scheduler().after(random.nextLong(BETWEEN_REQUESTS_NANOS), this::request);
     }

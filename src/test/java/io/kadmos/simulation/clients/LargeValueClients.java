@@ -16,7 +16,6 @@ import io.kadmos.dht.node.DownloadHandle;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.UploadHandle;
 import io.kadmos.dht.record.Body;
-import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.ChunkOutcome;
 import io.kadmos.dht.register.NotApplied;
@@ -61,8 +60,7 @@ final class LargeValueClients {
     /** Decides whether a client sends a value in chunks. */
     boolean choosesUpload(Machine through, Body body) {
         int length = body.value().length();
-        return isOn && length > 0 && length <= MAX_BYTES && random.nextInt(3) == 0
-                && through.node().filter(node -> node.isOn(Feature.LARGE_VALUES)).isPresent();
+        return isOn && length > 0 && length <= MAX_BYTES && random.nextInt(3) == 0 && through.isServing();
     }
 
     /** Sends the chunks of a value. The result is the upload to commit, or empty if it failed or was abandoned. */

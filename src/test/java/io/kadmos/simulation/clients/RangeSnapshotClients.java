@@ -17,7 +17,6 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.Body;
-import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
@@ -220,7 +219,7 @@ public final class RangeSnapshotClients {
     /** Reports the outcome, or null for a refused or broken connection. */
     private <T> void call(Function<Node, CompletableFuture<T>> request, Consumer<@Nullable T> done) {
         List<Machine> able = cluster.machines().stream()
-                .filter(machine -> machine.isServing() && machine.node().orElseThrow().isOn(Feature.TRANSACTIONS))
+                .filter(Machine::isServing)
                 .toList();
         if (able.isEmpty()) {
             done.accept(null);

@@ -20,7 +20,6 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
-import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
@@ -304,7 +303,7 @@ public final class TransactionClients {
 
     private Optional<Machine> drawMachine() {
         List<Machine> able = cluster.machines().stream()
-                .filter(machine -> machine.isServing() && machine.node().orElseThrow().isOn(Feature.TRANSACTIONS))
+                .filter(Machine::isServing)
                 .toList();
         return able.isEmpty() ? Optional.empty() : Optional.of(able.get(random.nextInt(able.size())));
     }

@@ -94,6 +94,9 @@ public final class Cluster {
         machines.stream().skip(options.machines()).forEach(spare -> spare.depart());
         this.bootstrapRecord = new BootstrapRecord(initial().map(Machine::member).toList(), options.copies(),
                 options.slots());
+        if (options.has(Fault.OLD_BOOTSTRAP)) {
+            nodes.releases().bootstrapWithFirstVersion();
+        }
     }
 
     private void written(RowWrite write) {
@@ -102,6 +105,9 @@ public final class Cluster {
             slotInvariants.accept(write);
         } else if (write.row().isRecord()) {
             invariants.accept(write);
+            if (write.after() != null && !Releases.hasCurrentFormat(machine(write.machine()))) {
+                world.findings().add("node-" + write.machine() + " has stored a row before the format step");
+            }
         }
     }
 

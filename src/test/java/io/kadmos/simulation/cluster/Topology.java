@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeProfile;
 
 /**
@@ -24,10 +23,7 @@ public record Topology(Rule rule, int zones) {
         NEAREST, BALANCED,
         /** No setting: the bootstrap record decides. */
         AUTO,
-        /**
-         * Balanced, except on the first machine, which also keeps the guards of transactions off. Both change when that
-         * machine leaves or returns.
-         */
+        /** Balanced, except on the first machine. The rule changes when that machine leaves or returns. */
         FIRST_DECLINES,
         /** Balanced, and the first machine has no zone. */
         FIRST_UNLABELLED
@@ -49,9 +45,7 @@ public record Topology(Rule rule, int zones) {
         }
         boolean declines = rule == Rule.NEAREST || (rule == Rule.FIRST_DECLINES && machine == 0);
         boolean isLabelled = zones > 0 && (rule != Rule.FIRST_UNLABELLED || machine > 0);
-        NodeProfile own = declines && rule == Rule.FIRST_DECLINES ? profile.declining(Feature.LEASE_GUARDS) : profile;
-        return (declines
-                ? own.declining(Feature.BALANCED_PLACEMENT)
-                : own.requesting(Feature.BALANCED_PLACEMENT)).inZone(isLabelled ? "zone-" + machine % zones : null);
+        return profile.placing(declines ? NodeProfile.Rule.NEAREST : NodeProfile.Rule.BALANCED)
+                .inZone(isLabelled ? "zone-" + machine % zones : null);
     }
 }

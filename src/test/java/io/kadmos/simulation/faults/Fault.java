@@ -42,8 +42,8 @@ public enum Fault {
     ROLLBACKS,
     /** Copies of the disks of running nodes are started while the originals run. */
     DISK_COPIES,
-    /** Some processes start as the next release, which has more features. */
-    TWO_VERSIONS,
+    /** The first version has bootstrapped the cluster, so its disks and its idempotency keys have earlier forms. */
+    OLD_BOOTSTRAP,
     /** Disks hang for a while: operations neither complete nor fail. */
     HUNG_DISKS,
     /** One clock or all clocks jump by hours or years, sometimes just before a start. */
@@ -61,5 +61,7 @@ public enum Fault {
     /** All traffic to a process shares a low-bandwidth link, which drops datagrams when its queue is full. */
     NARROW_LINKS,
     /** Nodes of another cluster with the same names and secret take the addresses of machines. */
-    SECOND_CLUSTER
+    SECOND_CLUSTER,
+    /** For a while, one machine has a distant link of low bandwidth, which may lose datagrams. */
+    THIN_LINKS
 }

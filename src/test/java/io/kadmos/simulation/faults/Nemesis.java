@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-import io.kadmos.dht.channel.Link;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
@@ -42,10 +41,6 @@ public final class Nemesis {
 
     /** Long enough for the node to notice. */
     private static final long MAX_HANG_NANOS = 15_000_000_000L;
-
-    /** On the slowest link, 1 MiB takes about as long as a client's timeout. */
-    private static final double MIN_MEGABITS = 5;
-    private static final double MAX_MEGABITS = 200;
 
     private static final int MAX_CRASHES_OF_A_LOOP = 12;
     private static final long MAX_LIFE_NANOS = 3_000_000_000L;
@@ -91,7 +86,7 @@ public final class Nemesis {
         changeConditions();
         changeDisks();
         if (options.has(Fault.NARROW_LINKS)) {
-            narrowLinks();
+            inject(Fault.NARROW_LINKS, SlowLinks.narrowAll(world, random));
         }
         second.ifPresent(SecondCluster::start);
         wait(this::strike);
@@ -130,7 +125,7 @@ public final class Nemesis {
 
     private void strike() {
         List<Fault> faults = new ArrayList<>(options.faults());
-        faults.remove(Fault.TWO_VERSIONS); // every restart may change the release, whatever caused the restart
+        faults.remove(Fault.OLD_BOOTSTRAP); // it precedes the run
         faults.remove(Fault.NARROW_LINKS); // links are narrow from the start of the run
         if (faults.isEmpty() || copies.isOneRunning()) {
             return;
@@ -165,7 +160,8 @@ public final class Nemesis {
             case CORRUPTED_STARTS -> spoil(victim);
             case SECOND_CLUSTER -> second.flatMap(other -> other.displace(this::bootLater)).ifPresent(
                     displaced -> inject(fault, "another cluster takes the address of node-" + displaced.index()));
-            case TWO_VERSIONS, NARROW_LINKS -> throw new IllegalStateException("nothing that strikes");
+            case THIN_LINKS -> inject(fault, SlowLinks.thinOne(world, victim, random));
+            case OLD_BOOTSTRAP, NARROW_LINKS -> throw new IllegalStateException("nothing that strikes");
         }
     }
 
@@ -191,13 +187,6 @@ public final class Nemesis {
         world.network().conditions(conditions);
         world.network().pathBytes(PATH_BYTES.get(conditionsChanges++ % PATH_BYTES.size()));
         return conditions;
-    }
-
-    private void narrowLinks() {
-        int megabitsPerSecond = (int) (MIN_MEGABITS * Math.pow(MAX_MEGABITS / MIN_MEGABITS, random.nextDouble()));
-        int queueBytes = random.nextInt(16, 257) << 10;
-        inject(Fault.NARROW_LINKS, "links carry " + megabitsPerSecond + " Mbit/s and queue " + queueBytes + " bytes");
-        world.network().links(() -> new Link(megabitsPerSecond, queueBytes));
     }
 
     private Machine changeDisks() {

@@ -29,7 +29,6 @@ import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.clients.RecordingSubscriber;
 import io.kadmos.simulation.cluster.Machine;
-import io.kadmos.simulation.cluster.Releases.Release;
 import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.Scenario;
@@ -139,21 +138,6 @@ class AgedKeysTest {
         served.clear();
         assertThat(list(0)).isOne();
         assertThat(Collections.frequency(served, "query")).isLessThan(10);
-    }
-
-    @Test
-    void hidesTheTombstonesOfAnOlderVersionAfterTheLastUpgrade() {
-        scenario.cluster().nodes().releases().choose(Release.WITHOUT_HIDDEN_TOMBSTONES, 2);
-        restart(2);
-        write(MANY, new Effect.Delete());
-        scenario.pass(MINUTE);
-        assertThat(hidden(0)).isZero();
-
-        scenario.cluster().nodes().releases().choose(Release.NEW, 2);
-        restart(2);
-        scenario.pass(MINUTE);
-
-        assertThat(List.of(hidden(0), hidden(1), hidden(2))).containsOnly((long) MANY);
     }
 
     @Test

@@ -20,7 +20,7 @@ class BulkWritesTest {
     private static final int WRITES = 3_000;
     private static final int CONCURRENCY = 200;
 
-    private final Scenario scenario = new Scenario(1, 3);
+    private final Scenario scenario = new Scenario(2, 3);
     private int started;
     private int written;
 

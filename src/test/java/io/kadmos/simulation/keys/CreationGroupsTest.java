@@ -28,7 +28,7 @@ class CreationGroupsTest {
     private static final int KEYS = 64;
     private static final int CONCURRENCY = 8;
 
-    private final Scenario scenario = new Scenario(1, 3);
+    private final Scenario scenario = new Scenario(2, 3);
     private int started;
     private int ended;
     private int created;

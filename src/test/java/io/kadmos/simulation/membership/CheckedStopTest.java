@@ -9,8 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Id;
@@ -62,6 +64,41 @@ class CheckedStopTest {
         scenario.cluster().present().forEach(machine -> machine.disk().health(DiskHealth.GOOD));
         scenario.pass(Duration.ofMinutes(1));
         assertThat(scenario.cluster().unsettled()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"freeze", "crash", "crash and restart of the checker"})
+    void aMajorityThatWasJustLostKeepsTheCheckWaitingButNotForMinutes(String fault) {
+        Scenario scenario = new Scenario(1, 3);
+        Machine target = scenario.machine(0);
+        scenario.machine(2).crash();
+        scenario.pass(Duration.ofMinutes(3));
+        if (fault.equals("freeze")) {
+            scenario.machine(1).freeze(Duration.ofMinutes(5));
+        } else {
+            scenario.machine(1).crash();
+        }
+        if (fault.endsWith("checker")) {
+            target.crash();
+            target.boot(target.endpoint());
+        }
+
+        scenario.pass(Duration.ofSeconds(9));
+        assertThat(isSafe(scenario, target, target)).isFalse();
+        scenario.pass(Duration.ofMinutes(2));
+        assertThat(isSafe(scenario, target, target)).isTrue();
+    }
+
+    @Test
+    void membersThatMissOnePollKeepTheCheckWaiting() {
+        Scenario scenario = new Scenario(1, 3);
+        Machine target = scenario.machine(0);
+        scenario.pass(Duration.ofMinutes(3));
+        assertThat(isSafe(scenario, target, target)).isTrue();
+
+        scenario.isolate(0);
+
+        assertThat(isSafe(scenario, target, target)).isFalse();
     }
 
     private static void remove(Machine machine) {

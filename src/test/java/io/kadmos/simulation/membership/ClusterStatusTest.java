@@ -11,10 +11,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecoveryOrder;
+import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.http.admin.ClusterView;
 import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.cluster.Topology;
 import io.kadmos.simulation.script.Scenario;
 
@@ -62,6 +65,39 @@ class ClusterStatusTest {
             assertThat(counts(nodes, machine)).isEqualTo(Map.of(NodeState.ACTIVE, 2, NodeState.GONE, 1));
             assertThat(isSettled(nodes, machine)).isTrue();
         }
+    }
+
+    @Test
+    void everyNodeNamesAnEmptyNodeWithTheNameOfAMemberUntilItStops() {
+        Scenario nodes = new Scenario(1, 3);
+        Machine empty = nodes.cluster().copy(nodes.machine(0), 2);
+        empty.loseDisk(new DiskId(7, 7));
+        empty.boot(empty.endpoint());
+
+        nodes.pass(Duration.ofMinutes(3));
+        for (int machine = 0; machine < 3; machine++) {
+            assertThat(status(nodes, machine).duplicateNodes())
+                    .containsExactly(new DuplicateNode("node-0", empty.endpoint().toString()));
+        }
+        assertThat(nodes.join(empty.node().orElseThrow().status()).duplicateNodes()).isEmpty();
+
+        empty.crash();
+        nodes.pass(Duration.ofSeconds(35));
+        assertThat(status(nodes, 1).duplicateNodes()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatReplacesADeadOneIsNoDuplicateAndItsMovesAreNoOutage() {
+        Scenario nodes = settled(Topology.Rule.BALANCED);
+        nodes.machine(2).loseDisk(new DiskId(7, 7));
+        nodes.cluster().boot(nodes.machine(2));
+
+        for (int step = 0; step < 100; step++) {
+            nodes.pass(Duration.ofMillis(200));
+            assertThat(status(nodes, 1).duplicateNodes()).isEmpty();
+            assertThat(status(nodes, 1).slots().withoutQuorum()).isZero();
+        }
+        assertThat(status(nodes, 1).slots().underReplicated()).isZero();
     }
 
     private static Scenario settled(Topology.Rule rule) {

@@ -202,7 +202,7 @@ class DepartureTest {
     }
 
     private static void forceRemove(Scenario scenario, int through, int dead) {
-        scenario.pass(UNTIL_SUSPECT.plusSeconds(2));
+        scenario.pass(Duration.ofSeconds(7)); // the longest time until a node is suspect
         RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(dead).member()), Intent.FORCE_REMOVE);
         assertThat(scenario.join(scenario.machine(through).node().orElseThrow().recover(order)))
                 .isInstanceOf(RecoveryOutcome.Report.class);

@@ -18,8 +18,8 @@ import io.kadmos.simulation.cluster.Topology;
 import io.kadmos.simulation.script.Scenario;
 
 /**
- * Simulates 100 whole nodes in three zones, with 4,096 slots and the intervals of production. Prints the figures that
- * benchmarks.md quotes; all times are virtual.
+ * Simulates 100 whole nodes in three zones, with 4,096 slots and the intervals of production. Prints the duration and
+ * the cost of each step; all times are virtual.
  */
 @Tag("long")
 @Tag("extended")

@@ -50,7 +50,7 @@ final class OverlayNode {
     }
 
     void start() {
-        membership.start(new Listeners(_ -> {}, _ -> {}, _ -> {}, _ -> {}));
+        membership.start(new Listeners(_ -> {}, _ -> {}, _ -> {}, _ -> {}, () -> {}));
     }
 
     void crash() {

@@ -34,6 +34,7 @@ public final class SimulatedNetwork {
     private final Map<Endpoint, Socket> sockets = new HashMap<>();
     private final List<Partition> partitions = new ArrayList<>();
     private final Map<Endpoint, Link> links = new HashMap<>();
+    private final Map<Integer, ThinLink> thinLinks = new HashMap<>();
     private Supplier<Link> newLink = Link::wide;
     private Duration distance = Duration.ZERO;
     private NetworkConditions conditions = NetworkConditions.CALM;
@@ -75,6 +76,11 @@ public final class SimulatedNetwork {
         newLink = each;
     }
 
+    /** From now on, routes all traffic to and from a machine through a link; null removes the link. */
+    public void thinLink(int machine, @Nullable ThinLink link) {
+        thinLinks.put(machine, link);
+    }
+
     /** Cuts links until the partition is healed; partitions are cumulative. */
     public void cut(Partition partition) {
         partitions.add(partition);
@@ -93,6 +99,7 @@ public final class SimulatedNetwork {
     public void calm() {
         partitions.clear();
         links(Link::wide);
+        thinLinks.clear();
         conditions = NetworkConditions.CALM;
     }
 
@@ -133,6 +140,10 @@ public final class SimulatedNetwork {
         }
         from.busyUntilNanos = Math.max(from.busyUntilNanos, scheduler.nowNanos()) + NANOS_PER_DATAGRAM;
         long queued = links.computeIfAbsent(to, _ -> newLink.get()).pass(datagram.length, scheduler.nowNanos());
+        Socket receiver = sockets.get(to);
+        if (receiver != null && receiver.machine != from.machine) {
+            queued = pass(receiver.machine, true, datagram, pass(from.machine, false, datagram, queued));
+        }
         if (queued != Link.FULL) {
             long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + conditions.delayNanos(random)
                     + distance.toNanos();
@@ -142,6 +153,16 @@ public final class SimulatedNetwork {
             }
         }
         disturbed(from, to);
+    }
+
+    /** Adds the time on the thin link of a machine, if it has one. */
+    private long pass(int machine, boolean isInward, byte[] datagram, long queued) {
+        ThinLink link = thinLinks.get(machine);
+        if (link == null || queued == Link.FULL) {
+            return queued;
+        }
+        long nanos = link.pass(isInward, datagram.length, scheduler.nowNanos(), random);
+        return nanos == Link.FULL ? Link.FULL : queued + nanos;
     }
 
     private void disturbed(Socket from, Endpoint to) {

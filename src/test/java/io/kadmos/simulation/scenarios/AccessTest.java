@@ -16,13 +16,11 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.record.AccessDocument;
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.register.AccessOutcome;
 import io.kadmos.dht.register.access.AccessRegisters;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.checkers.AccessChecker;
 import io.kadmos.simulation.cluster.Machine;
-import io.kadmos.simulation.cluster.Releases.Release;
 import io.kadmos.simulation.runtime.SimulatedVolume;
 import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Fact;
@@ -54,22 +52,16 @@ class AccessTest {
     }
 
     @Test
-    void aNodeWithoutTheSettingObeysAnUpgradedClusterThatHasOptedIn() {
+    void aClusterOfTheFirstVersionStoresPoliciesWithoutAnOptIn() {
         assertThat(ScriptedScenario.runFromBootstrap(THREE, script -> {
             List<String> violations = new ArrayList<>();
             AccessChecker checker = new AccessChecker(violations::add);
             script.cluster().nodes().pollAccess();
-            for (Release release : List.of(Release.WITHOUT_SLOT_PREFIXES, Release.NEW, Release.OPTED_IN)) {
-                script.crash(0, 1, 2);
-                script.cluster().nodes().releases().choose(release, 0, 1, 2);
-                script.boot(0, 1, 2);
-                script.pass(Duration.ofSeconds(10));
-                assertThat(script.machine(0).node().orElseThrow().isOn(Feature.STORED_ACCESS))
-                        .isEqualTo(release == Release.OPTED_IN);
-            }
+            script.cluster().nodes().releases().bootstrapWithFirstVersion();
+            script.bootAll();
+            script.untilReady();
             inForce(script, checker.edit(script.machine(0), "write-once"));
             script.loseDisk(2);
-            script.cluster().nodes().releases().choose(Release.NEW, 2);
             script.boot(2);
             AccessScenarios.probe(script, checker, 2);
 

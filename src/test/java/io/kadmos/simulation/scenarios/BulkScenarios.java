@@ -91,7 +91,7 @@ public final class BulkScenarios {
             script.put(0, "hello");
             script.pass(Duration.ofSeconds(3));
             CompletableFuture<List<Key>> group = beginGroup(script, 2);
-            script.pass(Scenario.TIMEOUT.dividedBy(2).plusMillis(10));
+            script.pass(Scenario.TIMEOUT.dividedBy(2).minusMillis(1));
             script.heal(alone);
             script.reply(group);
             script.pass(Duration.ofSeconds(1));

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.simulation.SimulationOptions;
@@ -82,7 +84,7 @@ class FullVolumeTest {
     }
 
     @Test
-    void aSlotWhoseDisksFillAfterTheSealWaitsForSpaceAndKeepsItsQuorum() {
+    void aSlotWhoseDisksFillAfterTheSealWaitsForSpaceAndIsReportedAsUnavailable() {
         ScriptedScenario script = withTombstones();
         List<String> missed = script.otherKeys(10).subList(8, 10);
         // The members lag until the seal, because they reject records while they report free space.
@@ -97,10 +99,15 @@ class FullVolumeTest {
         script.pass(Duration.ofSeconds(3));
 
         NodeStatus status = script.reply(node(script, 0).status());
-        assertThat(status.slots().withoutQuorum()).isZero();
+        assertThat(status.slots().withoutQuorum()).as("after a short pause").isZero();
         assertThat(status.nodes()).filteredOn(peer -> peer.storage().orElseThrow().faults().slotsWaitingForSpace() == 1)
                 .map(NodeStatus.Peer::name).containsExactlyInAnyOrder("node-1", "node-2");
         script.mustRead(0, "WAITING_FOR_SPACE");
+        script.pass(Duration.ofSeconds(10));
+        assertSlotsWithoutQuorum(script, 1);
+        assertThat(lostReplicas(script)).isZero();
+        script.pass(Duration.ofMinutes(2));
+        assertThat(lostReplicas(script)).as("for the stop check").isEqualTo(2);
 
         ALL.forEach(member -> script.machine(member).disk().volume().loseSpaceUnnoticed(false));
         script.within(ScriptedScenario.LONG, Facts.areActive(ALL, 2));
@@ -108,6 +115,22 @@ class FullVolumeTest {
         script.mustRead(0, "kept");
         assertThat(script.reply(node(script, 0).status()).nodes())
                 .noneMatch(peer -> peer.storage().orElseThrow().hasFaults());
+        script.pass(Duration.ofSeconds(5));
+        assertSlotsWithoutQuorum(script, 0);
+    }
+
+    private static int lostReplicas(ScriptedScenario script) {
+        return script.reply(node(script, 0).slotActivity(Set.of(), Call.within(Duration.ofSeconds(2)))).stream()
+                .mapToInt(slot -> slot.lost().size()).sum();
+    }
+
+    private static void assertSlotsWithoutQuorum(ScriptedScenario script, int slots) {
+        for (int member : ALL) {
+            NodeStatus.Slots reported = script.reply(node(script, member).status()).slots();
+            assertThat(List.of(reported.withoutQuorum(), reported.waitingForTransfer(), reported.underReplicated()))
+                    .containsOnly(slots);
+            assertThat(script.reply(node(script, member).measurements()).slotsWithoutQuorum()).isEqualTo(slots);
+        }
     }
 
     @Test

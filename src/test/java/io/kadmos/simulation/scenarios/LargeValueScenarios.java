@@ -1,5 +1,7 @@
 package io.kadmos.simulation.scenarios;
 
+import static io.kadmos.simulation.script.Facts.hasWritten;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -73,14 +75,14 @@ public final class LargeValueScenarios {
         });
     }
 
-    /** Only the gateway's own replica accepts a manifest before the commit times out; a later read adopts it. */
+    /** Only the gateway's own replica confirms a manifest before the commit times out; a later read adopts it. */
     public static Ending commitTimedOut(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
             UploadHandle upload = send(script, open(script, 0));
             script.slowNetwork(LATENCY);
             CompletableFuture<WriteOutcome> commit = upload.commit(commit(seed), Call.within(Duration.ofMillis(200)));
-            script.pass(LATENCY.multipliedBy(3));
-            Partition silence = script.cut((from, to) -> from == 0);
+            script.within(Duration.ofMillis(200), hasWritten(0));
+            Partition silence = script.isolate(0);
             script.reply(commit);
             script.heal(silence);
             Manifest found = existingManifest(script, 0);

@@ -133,21 +133,6 @@ public final class TransactionScenarios {
         });
     }
 
-    /** The transaction has a guard, and all nodes are down until the TTL of its open record has passed. */
-    public static Ending outageAfterAGuardedCommit(long seed) {
-        return run(seed, tale -> {
-            tale.script.put(0, "old");
-            tale.conditions = List.of(Steps.acquire(tale.script, Key.of("lock"), 1));
-            tale.commitAndCrash();
-            tale.script.crash(1, 2);
-            tale.script.pass(Duration.ofSeconds(5));
-            tale.script.bootAll();
-            tale.script.untilReady();
-            tale.script.pass(Duration.ofSeconds(2));
-            tale.script.mayOnlyRead(1, "new");
-        });
-    }
-
     /** A client lists the key. */
     public static Ending listingUnderALock(long seed) {
         return run(seed, tale -> {

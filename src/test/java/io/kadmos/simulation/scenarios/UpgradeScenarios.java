@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
@@ -25,7 +24,7 @@ import io.kadmos.simulation.script.Fact;
 import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
-/** Scripted scenarios in which a cluster that an older version bootstrapped is upgraded (protocol.md U1 to U4). */
+/** Scripted scenarios in which a cluster that the first version has bootstrapped is upgraded (protocol.md U1 to U4). */
 public final class UpgradeScenarios {
 
     /** Large enough to be stored apart from its row. */
@@ -37,60 +36,81 @@ public final class UpgradeScenarios {
 
     private UpgradeScenarios() {}
 
-    /** Runs a scenario on three ready machines with the old version, and one spare. */
-    public static Ending onOldCluster(long seed, Consumer<ScriptedScenario> tale) {
+    /** Runs a scenario on three ready machines with one release, and one spare. */
+    public static Ending onOldCluster(long seed, Release release, Consumer<ScriptedScenario> tale) {
         return ScriptedScenario.runFromBootstrap(
                 SimulationOptions.calm(seed, MACHINES).withSpares(1, MACHINES).with(Topology.UNSET),
                 script -> {
-                    script.cluster().nodes().releases().choose(Release.OLD, 0, 1, 2);
+                    script.cluster().nodes().releases().bootstrapWithFirstVersion();
+                    script.cluster().nodes().releases().choose(release, 0, 1, 2);
                     script.bootAll();
                     script.untilReady();
                     tale.accept(script);
                 });
     }
 
-    /** Two members opt in. The third runs the old version, and later is down while the others restart. */
-    public static Ending oneMemberBehind(long seed) {
-        return onOldCluster(seed, script -> {
-            restartAs(script, Release.OPTED_IN, 0, 1);
-            keepsOldFormat(script, "a member runs the old version");
-            script.crash(2);
-            script.restart(0);
-            script.restart(1);
-            keepsOldFormat(script, "a member has not been heard from");
+    /** One and then two of three members skip the previous version, while clients write. Then all stop. */
+    public static Ending versionSkipped(long seed) {
+        return onOldCluster(seed, Release.OLD, script -> {
+            script.put(0, "old");
+            upgradeOldDisks(script, 0);
+            script.put(1, "beside one new node");
+            keepOldFormat(script, 0);
+            upgradeOldDisks(script, 1);
+            keepOldFormat(script, 0, 1);
 
-            restartAs(script, Release.OPTED_IN, 2);
-            script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
-            script.mustRead(2, VALUE);
+            upgradeOldDisks(script, 0, 1, 2);
+            script.untilReady();
+            script.mustRead(0, "beside one new node");
+            script.put(0, VALUE);
         });
     }
 
-    /** All members are upgraded without the opt-in. Then a disk is replaced, and a node is added. */
-    public static Ending newDisksAfterTheUpgrade(long seed) {
-        return onOldCluster(seed, script -> {
-            restartAs(script, Release.NEW, 0, 1, 2);
-            script.loseDisk(1);
-            script.boot(1);
-            keepsOldFormat(script, "a disk was replaced");
-            script.within(LONG_WHILE, isSettled());
-            script.boot(MACHINES);
-            keepsOldFormat(script, "a node was added");
-        });
-    }
-
-    /** A write is retried through every gateway after each step of an upgrade with all opt-ins. */
-    public static Ending retriedAcrossTheOptIn(long seed) {
-        return onOldCluster(seed, script -> {
+    /** A write is retried through every gateway after each step of a rolling upgrade, and after a lost disk. */
+    public static Ending retriedAcrossTheUpgrade(long seed) {
+        return onOldCluster(seed, Release.PREVIOUS, script -> {
             for (int write = 0; write <= WriteHistory.REMEMBERED; write++) {
                 putKeyed(script, 0, write);
             }
-            retryFirstWrite(script);
-            restartAs(script, Release.OPTED_IN, 0, 1, 2);
-            script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
-            retryFirstWrite(script);
-            restartAs(script, Release.OPTED_IN, 1);
+            for (int machine = 0; machine < MACHINES; machine++) {
+                restartAs(script, Release.CURRENT, machine);
+                retryFirstWrite(script);
+            }
+            script.loseDisk(1);
+            script.boot(1);
+            script.within(LONG_WHILE, isReady(1).and(isSettled()));
             retryFirstWrite(script);
         });
+    }
+
+    /** Stops old nodes, and starts this version on their disks. */
+    public static void upgradeOldDisks(ScriptedScenario script, int... machines) {
+        script.crash(machines);
+        for (int machine : machines) {
+            Releases.restoreOldFormat(script.machine(machine));
+        }
+        script.cluster().nodes().releases().choose(Release.CURRENT, machines);
+        script.boot(machines);
+        script.pass(Duration.ofSeconds(5));
+    }
+
+    private static void keepOldFormat(ScriptedScenario script, int... upgraded) {
+        for (int machine : upgraded) {
+            var _ = script.machine(machine).node().orElseThrow().write(Key.of("another key"),
+                    put(WriteHistory.REMEMBERED + 1),
+                    Call.within(Duration.ofSeconds(5)));
+        }
+        script.pass(LONG_WHILE);
+        for (int machine : upgraded) {
+            if (Releases.hasCurrentFormat(script.machine(machine))) {
+                script.contradict("the old version can no longer open the disk of node-" + machine);
+            }
+        }
+    }
+
+    private static Mutation put(int write) {
+        return new Mutation(new OpId(1, write), Conditions.NONE,
+                new Mutation.Effect.Put(Scenario.body("write-" + write), null));
     }
 
     private static void retryFirstWrite(ScriptedScenario script) {
@@ -101,10 +121,8 @@ public final class UpgradeScenarios {
     }
 
     private static void putKeyed(ScriptedScenario script, int gateway, int write) {
-        Mutation put = new Mutation(new OpId(1, write), Conditions.NONE,
-                new Mutation.Effect.Put(Scenario.body("write-" + write), null));
         WriteOutcome outcome = script.reply(script.machine(gateway).node().orElseThrow().write(Key.of(script.key()),
-                put, Call.within(LONG_WHILE)));
+                put(write), Call.within(LONG_WHILE)));
         script.expect(new Fact("write " + write + " is acknowledged", _ -> outcome instanceof Written));
     }
 
@@ -115,18 +133,5 @@ public final class UpgradeScenarios {
             script.boot(machine);
             script.passUntil(isReady(machine), LONG_WHILE);
         }
-    }
-
-    public static Fact hasLargeValues(int machine) {
-        return new Fact("node-" + machine + " has large values on",
-                script -> script.machine(machine).node().filter(node -> node.isOn(Feature.LARGE_VALUES)).isPresent());
-    }
-
-    private static void keepsOldFormat(ScriptedScenario script, String situation) {
-        script.pass(LONG_WHILE);
-        if (script.cluster().machines().stream().anyMatch(Releases::hasNewFormat)) {
-            script.contradict("a disk format has changed when " + situation);
-        }
-        script.put(0, VALUE);
     }
 }

@@ -32,7 +32,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
@@ -160,7 +159,7 @@ class ExtremeNumbersTest {
         return Stream.of(new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
                 Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().bootstrapRecord().clusterId(),
                 NodeState.ACTIVE, now() >>> 16, "x", 7, false,
-                new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE))),
+                new Announcement(NodeProfile.DEFAULT, 0))),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeBootstrap(members.getFirst().disk(), three.cluster().names(), 3, 4),

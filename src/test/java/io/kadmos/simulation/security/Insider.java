@@ -1,5 +1,7 @@
 package io.kadmos.simulation.security;
 
+import static io.kadmos.dht.channel.Traffic.ORDINARY;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -22,7 +24,6 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.simulation.cluster.Cluster;
@@ -69,10 +70,11 @@ public final class Insider {
         if (to.isServing() && to.node().filter(introducedTo::add).isPresent()) {
             Introduction own = new Introduction("insider", new DiskId(9, 9), 1, ADDRESS,
                     cluster.bootstrapRecord().clusterId(), NodeState.JOINING, 0, "simulated", 1, false,
-                    new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE));
-            channel.send(contact, new MessageCodec().encode(new Envelope(-1, 1_000, 0, new Request.Hello(own))));
+                    new Announcement(NodeProfile.DEFAULT, 0));
+            channel.send(contact, new MessageCodec().encode(new Envelope(-1, 1_000, 0, new Request.Hello(own))),
+                    ORDINARY);
         }
-        channel.send(contact, message);
+        channel.send(contact, message, ORDINARY);
     }
 
     /**

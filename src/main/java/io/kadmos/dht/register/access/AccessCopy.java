@@ -29,7 +29,6 @@ import io.kadmos.dht.runtime.EventLoop;
  * within that time. The age counts from the beginning of the read, because its response may be delayed for any time.
  *
  * <p>
- * The rule also holds while the feature is off, because a node that was cut off cannot know that it still is.
  * {@link #document} and {@link #isFresh} are thread-safe; everything else runs on the event loop.
  */
 public final class AccessCopy {

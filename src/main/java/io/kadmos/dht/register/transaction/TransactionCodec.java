@@ -40,7 +40,7 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 public final class TransactionCodec {
 
     private static final Body OPEN = body(ByteBuffer.allocate(1).put((byte) 0));
-    /** Version 0.5.0 rejects this byte. It would read past the locks of 0x00, and remove those of 0x01. */
+    /** Readers must not pass the locks of such an attempt (protocol.md X11). */
     private static final Body OPEN_WITH_GUARD = body(ByteBuffer.allocate(1).put((byte) 2));
     private static final byte FORMAT = 1;
     /** More than any entry takes beside its key and its value. */

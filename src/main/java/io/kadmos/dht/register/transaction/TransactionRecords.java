@@ -37,8 +37,6 @@ import io.kadmos.dht.register.coordinator.round.GatewayContext;
  */
 record TransactionRecords(RegisterClient registers) {
 
-    /** Older versions can neither abort nor pass a guarded attempt, so its record expires if it is left behind. */
-    private static final Duration GUARDED_TTL = Duration.ofSeconds(3);
     /** Each draw costs one hash on the event loop. */
     private static final int MAX_DRAWS = 128;
 
@@ -100,10 +98,10 @@ record TransactionRecords(RegisterClient registers) {
     void create(Version transaction, boolean isGuarded, Deadline deadline, Consumer<WriteOutcome> done) {
         registers.markUnused(TransactionKeys.ofRecord(transaction));
         write(TransactionKeys.ofRecord(transaction), Conditions.NONE.andUnchanged(Optional.empty()),
-                store(TransactionCodec.ofOpen(isGuarded), isGuarded ? GUARDED_TTL : null), deadline, done);
+                store(TransactionCodec.ofOpen(isGuarded), null), deadline, done);
     }
 
-    /** Replaces the expiry as well. A committed record must have none, because it outlives its locks (X3). */
+    /** Replaces the expiry as well. The record of a transaction must have none, because it outlives its locks (X3). */
     static Effect store(Body body, @Nullable Duration timeToLive) {
         return new Effect.Update(new Store(body, Expiry.after(timeToLive)), timeToLive);
     }

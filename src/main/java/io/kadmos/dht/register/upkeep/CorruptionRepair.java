@@ -110,7 +110,7 @@ public final class CorruptionRepair {
             return;
         }
         FetchRecords request = new FetchRecords(new SlotEpoch(row.slot(), BootstrapRecord.EPOCH), List.of(row.key()));
-        gateway.members().ask(sources.next(), request, SlotPull.CALL,
+        gateway.members().ask(sources.next(), request, SlotPull.TRANSFER,
                 result -> replica.rows().load(row.slot(), row.key(), current -> {
                     if (result instanceof CallResult.Responded(Response.Records(var copies), _)) {
                         copies.forEach(copy -> replica.rows().restoreValue(current, copy.record()));

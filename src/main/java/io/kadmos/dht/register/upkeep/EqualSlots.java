@@ -21,7 +21,7 @@ import io.kadmos.dht.storage.ConfirmedSlots;
 
 /**
  * Finds the slots in which another member durably holds the same rows as this replica. One digest thus stands for a
- * read of every key of its slot (protocol.md R33, R34). Versions before 0.10.0 report no slot. Event loop only.
+ * read of every key of its slot (protocol.md R33, R34). Event loop only.
  */
 record EqualSlots(ReplicaContext replica, PreferredMembers members) {
 

@@ -43,6 +43,8 @@ final class SlotPull {
 
     /** The timeout of one request. */
     static final Call CALL = Call.within(Duration.ofSeconds(5));
+    /** The same for a request that transfers rows or values. */
+    static final Call TRANSFER = CALL.inBulk();
     /** More recent records are probably still in flight to this replica, so the pull skips them. */
     static final Duration YOUTH = Duration.ofSeconds(2);
     /**
@@ -97,7 +99,7 @@ final class SlotPull {
     }
 
     private void pullAfter(@Nullable Key after) {
-        members.ask(source, new ListRows(where, after), CALL, result -> {
+        members.ask(source, new ListRows(where, after), TRANSFER, result -> {
             if (result instanceof CallResult.Responded(Response.Rows theirs, _)) {
                 Key next = theirs.more() && !theirs.rows().isEmpty() ? theirs.rows().getLast().key() : null;
                 tombstones.forgetLike(where, after, theirs);
@@ -225,7 +227,7 @@ final class SlotPull {
      */
     private void pullRecord(Key key, Runnable proceed) {
         BodyInclusion bodies = replica.rows().hasSpaceForAnyRecord() ? BodyInclusion.ALWAYS : BodyInclusion.IF_SMALL;
-        members.ask(source, new Query(where, key, bodies), CALL, result -> {
+        members.ask(source, new Query(where, key, bodies), TRANSFER, result -> {
             if (result instanceof CallResult.Responded(Response.Current(var header, var body, _), _) && header != null
                     && header.accepted().epoch() == where.epoch() && (body != null || header.tombstone())) {
                 accept(key, new ReplicaValue(header, body).record(header.accepted()), proceed);

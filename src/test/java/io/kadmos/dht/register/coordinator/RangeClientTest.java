@@ -65,17 +65,6 @@ class RangeClientTest {
     }
 
     @Test
-    void enforcesTheUpperBoundWhenReplicasIgnoreIt() {
-        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/").before("b/5"))), 1, METADATA, CALL,
-                reported::add);
-
-        gateway.reply(new KeysListed(null, List.of(row("a", VALUE), row("b/5", VALUE), row("c", EXPIRED)),
-                KeyRange.justAfter(Key.of("c"))), A, B, C);
-
-        assertThat(reported).containsExactly(new RangePage(List.of(found("a")), null));
-    }
-
-    @Test
     void returnsABodyOnlyIfItsBallotIsTheProvedOne() {
         StoredRecord newer = record(2, "w");
         gateway.ranges.list(new KeyRanges(List.of(ALL)), 100, SMALL_VALUES, CALL, reported::add);

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.NotActive;
 import io.kadmos.dht.message.Response.WrongEpoch;
@@ -138,7 +139,7 @@ class RegisterClientTest {
         gateway.reply(PROMISE, A);
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
-        assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
+        assertThat(gateway.askedOf(B)).filteredOn(Request.Prepare.class::isInstance).hasSizeGreaterThan(1);
     }
 
     @Test
@@ -147,7 +148,7 @@ class RegisterClientTest {
         gateway.reply(PROMISE, A);
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
-        assertThat(gateway.askedOf(B)).hasSize(1);
+        assertThat(gateway.askedOf(B)).hasExactlyElementsOfTypes(Request.Prepare.class, Request.EndRound.class);
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.kadmos.dht.register.transaction;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 
-/** Mutant: version 0.5.0 takes the record of a guarded transaction for an ordinary one. */
+/** Mutant: the previous release takes the record of a guarded transaction for an ordinary one. */
 final class OpenLooksOrdinaryMutant {
 
     private OpenLooksOrdinaryMutant() {}

@@ -6,7 +6,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TransactionKeys;
 
-/** What a node of version 0.5.0 makes of the values and keys that transactions store. */
+/** What a node of the previous release makes of the values and keys that transactions store. */
 public final class ReleasedLayout {
 
     private ReleasedLayout() {}

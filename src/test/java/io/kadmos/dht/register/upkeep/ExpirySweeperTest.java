@@ -101,7 +101,7 @@ class ExpirySweeperTest {
         ThreeReplicaFixture.keys(700).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
         List.of(trio.second, trio.third).forEach(member -> member.refused.add(Request.Prepare.class));
         ExpirySweeper sweeper = new ExpirySweeper(trio.first.replica, trio.first.gateway(), trio, INTERVAL);
-        RegisterClient clients = trio.first.gateway(new EarlyWrites(_ -> false, _ -> false), sweeper::isBehind);
+        RegisterClient clients = trio.first.gateway(new EarlyWrites(false), sweeper::isBehind);
         sweeper.start();
         trio.pass(ofSeconds(16));
         List<WriteOutcome> outcomes = new ArrayList<>();

@@ -30,8 +30,8 @@ import io.kadmos.dht.rpc.CallResult;
 /**
  * Reads a key that has only one possible value from the first member that has it (protocol.md L4). Unlike a quorum
  * read, it never rewrites the value after a change of epoch. The key is absent if a quorum has no value. Members are
- * asked one at a time, because their responses are large. A member before version 0.7.0 drops responses beyond its
- * sending budget for one peer, so the reads of a gateway also take turns at each member. Event loop only.
+ * asked one at a time, because their responses are large. The reads of a gateway also take turns at each member,
+ * which limits the memory of the responses. Event loop only.
  */
 public final class AnyCopyRead {
 

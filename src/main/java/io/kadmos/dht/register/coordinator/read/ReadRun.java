@@ -195,7 +195,7 @@ public final class ReadRun {
             Step step = result instanceof CallResult.Responded(var response, _)
                     ? read.responded(member, response)
                     : read.failed(member);
-            if (step instanceof Step.Wait && read.sawOlderEpoch()) {
+            if (step instanceof Step.Wait && (read.sawOlderEpoch() || PreferredMembers.isRefusal(result))) {
                 fanout.askAll();
             }
             if (!(step instanceof Step.Wait)) {

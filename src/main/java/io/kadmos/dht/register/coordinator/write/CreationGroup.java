@@ -79,12 +79,12 @@ public final class CreationGroup {
         }
         new GroupPhase<>(gateway, accepts, Request.AcceptAll::new, () -> done.accept(
                 accepts.stream().filter(CreationGroup::isChosen).map(tally -> tally.request().key()).toList()))
-                .start(deadline.call());
+                .start(deadline.call().inBulk().until(this::isTimeUp));
     }
 
     /**
-     * Whether a quorum has promised, and no member has declined. Such a member may have a full disk (protocol.md S2) or
-     * an older version, and would then miss the write.
+     * Whether a quorum has promised, and no member has declined. Such a member may have a full disk (protocol.md S2),
+     * and would then miss the write.
      */
     static boolean mayPropose(Tally<?> promises) {
         return promises.hasQuorum() && !promises.isDeclined();
@@ -92,5 +92,10 @@ public final class CreationGroup {
 
     static boolean isChosen(Tally<?> acceptances) {
         return acceptances.hasQuorum();
+    }
+
+    /** Keeps the timeout of a bulk call, which counts whole milliseconds, from restarting beyond the deadline. */
+    private boolean isTimeUp() {
+        return deadline.remaining().toMillis() == 0;
     }
 }

@@ -3,56 +3,79 @@ package io.kadmos.dht.register.coordinator.write;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.event.NodeEvent.EarlyEnd;
 import io.kadmos.dht.message.Request.Accept;
 import io.kadmos.dht.message.Request.AcceptIf;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.register.coordinator.round.Deadline;
+import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 import io.kadmos.dht.rpc.CallResult;
 
-/** The request that carries an early ACCEPT, whose response takes the place of that to the ordinary one. */
+/** The early ACCEPT of a round, if it has one. Its response takes the place of that to the ordinary ACCEPT. */
 final class EarlyCall {
 
+    private final ProposalRun run;
     private final GatewayContext gateway;
-    private final Member far;
+    private final SlotEpoch where;
+    /** Null unless an early ACCEPT was sent for the record that the round proposes. */
+    private @Nullable Member far;
     private @Nullable CallResult result;
-    private Consumer<CallResult> listener;
+    private Consumer<CallResult> listener = _ -> {};
 
-    /** Sends the request. The listener gets the result unless {@link #completeWith} has been called by then. */
-    EarlyCall(GatewayContext gateway, Member far, AcceptIf request, Deadline deadline, Consumer<CallResult> listener) {
-        this.gateway = gateway;
-        this.far = far;
-        this.listener = listener;
-        gateway.members().ask(far, request, deadline.call(), this::ended);
+    EarlyCall(ProposalRun run, SlotEpoch where) {
+        this.run = run;
+        this.gateway = run.gateway();
+        this.where = where;
     }
 
-    private void ended(CallResult ending) {
-        result = ending;
-        listener.accept(ending);
+    /** Sends the request. The listener gets the result unless the second phase has taken it over by then. */
+    void send(EarlyAccept sent, Consumer<CallResult> beforeSecondPhase) {
+        run.shortcuts().onEarlyAcceptSent();
+        far = sent.far();
+        listener = beforeSecondPhase;
+        AcceptIf request = new AcceptIf(where, run.key(), sent.basisBallot(), sent.proposal().record(),
+                sent.requiredRows());
+        gateway.members().ask(sent.far(), request, run.deadline().call(), ending -> {
+            result = ending;
+            listener.accept(ending);
+        });
     }
 
-    boolean isTo(Member member) {
-        return far.equals(member);
+    /** Forgets the early ACCEPT unless the round proposes the same record. */
+    void onSecondPhase(boolean isSameRecord) {
+        run.shortcuts().onEarlyAcceptEnd(EarlyEnd.FALLBACK);
+        far = isSameRecord ? far : null;
     }
 
-    /** Whether the far member has responded, and has not accepted the record. */
-    boolean hasFailed() {
-        return result != null && !isAccepted(result);
-    }
-
-    /** Reports the far member's acceptance, or else the result of the ordinary request, which is sent only then. */
-    void completeWith(Accept ordinary, Deadline deadline, Consumer<CallResult> done) {
+    /** Sends an ordinary ACCEPT. The far member gets it only if it does not accept the early one. */
+    void accept(Member member, Accept ordinary, Consumer<CallResult> done) {
+        if (!member.equals(far)) {
+            gateway.members().ask(member, ordinary, run.deadline().call(), done);
+            return;
+        }
         listener = ending -> {
             if (isAccepted(ending)) {
                 done.accept(ending);
             } else {
-                gateway.members().ask(far, ordinary, deadline.call(), done);
+                gateway.members().ask(member, ordinary, run.deadline().call(), done);
             }
         };
         CallResult known = result;
         if (known != null) {
             gateway.loop().execute(() -> listener.accept(known));
+        }
+    }
+
+    /** Tells the shortcuts whether the early ACCEPT has contributed to the chosen record. */
+    void onChosen() {
+        if (far == null) {
+            return;
+        }
+        if (result != null && !isAccepted(result)) {
+            run.shortcuts().onContention();
+        } else {
+            run.shortcuts().onEarlyAcceptEnd(EarlyEnd.ACCEPTED);
         }
     }
 

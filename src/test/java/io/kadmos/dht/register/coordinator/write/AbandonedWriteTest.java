@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.NotApplied.Reason;
@@ -37,7 +38,7 @@ final class AbandonedWriteTest {
         isAbandoned = true;
         gateway.reply(new Response.Preempted(Samples.ballot(1_000)), Samples.A, Samples.B);
         gateway.pass(Duration.ofMillis(100));
-        assertThat(gateway.askedOf(Samples.A)).hasSize(1);
+        assertThat(gateway.askedOf(Samples.A)).hasExactlyElementsOfTypes(Request.Prepare.class, Request.EndRound.class);
         assertThat(reported).containsExactly(new Ending.NothingDone(Reason.TIMED_OUT));
     }
 

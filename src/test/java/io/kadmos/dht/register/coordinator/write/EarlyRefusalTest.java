@@ -68,10 +68,8 @@ class EarlyRefusalTest {
     }
 
     private static Write endingEarly(Mutation mutation) {
-        Write write = new Write(new Mutation(mutation.op().equals(OP) ? OpId.once(1) : mutation.op(),
+        return new Write(new Mutation(mutation.op().equals(OP) ? OpId.once(1) : mutation.op(),
                 mutation.conditions(), mutation.effect()), version(50), Optional.empty());
-        write.endEarlyIf(() -> true);
-        return write;
     }
 
     private static Propose propose(Write write, ReplicaValue... held) {

@@ -80,7 +80,7 @@ final class KeyedCounter {
     }
 
     List<WriteOutcome> add(Duration timeout, OpId... writes) {
-        RegisterClient gateway = replicas.first.gateway(new EarlyWrites(_ -> true, _ -> true), () -> false);
+        RegisterClient gateway = replicas.first.gateway(new EarlyWrites(true), () -> false);
         List<WriteOutcome> outcomes = new ArrayList<>();
         for (OpId write : writes) {
             gateway.write(KEY, new Mutation(write, Conditions.NONE, new Mutation.Effect.Update(ONE, null)),

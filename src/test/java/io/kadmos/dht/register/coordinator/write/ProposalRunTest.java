@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.BodyInclusion;
 import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Response;
@@ -80,7 +81,7 @@ class ProposalRunTest {
         write(PUT);
         gateway.reply(new NotActive(), A);
         gateway.pass(OVERDUE.plus(PAUSE));
-        assertThat(gateway.askedOf(A)).hasSize(2);
+        assertThat(gateway.askedOf(A)).hasExactlyElementsOfTypes(Prepare.class, EndRound.class, Prepare.class);
         assertThat(gateway.sought).containsExactly(gateway.context.table().slotOf(KEY));
     }
 
@@ -196,7 +197,7 @@ class ProposalRunTest {
         gateway.pass(CALL.timeout());
         assertThat(reported).containsExactly(new Ending.NothingDone(Reason.TIMED_OUT));
         assertThat(gateway.rounds()).containsExactly("QUERY FAILED", "PREPARE FAILED");
-        assertThat(gateway.askedOf(C)).hasExactlyElementsOfTypes(Prepare.class, Query.class);
+        assertThat(gateway.askedOf(C)).hasExactlyElementsOfTypes(Prepare.class, Query.class, EndRound.class);
     }
 
     @Test

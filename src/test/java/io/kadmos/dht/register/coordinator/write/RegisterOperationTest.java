@@ -109,8 +109,8 @@ class RegisterOperationTest {
 
     @Test
     void acceptingAgainNeedsTheBody() {
-        assertThat(write(put("new", CREATE_ONLY)).decide(promises(headerOnly(record(3, "there"))), BALLOT, TIME))
-                .isEqualTo(new Decision.NeedsBody());
+        assertThat(write(put("new", CREATE_ONLY)).decide(promises(headerOnly(record(3, "there")), ReplicaValue.NOTHING),
+                BALLOT, TIME)).isEqualTo(new Decision.NeedsBody());
     }
 
     @Test
@@ -241,7 +241,7 @@ class RegisterOperationTest {
         Decision read = new IdentityOperation().decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
         assertThat(((Propose) read).record()).isEqualTo(ended.at(BALLOT));
         Decision put = write(put("new", CREATE_ONLY)).decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
-        assertThat(((Propose) put).result()).isEqualTo(new Result.Failed(Optional.of(version(3))));
+        assertThat(put).isEqualTo(new Decision.Resolution(new Result.Failed(Optional.of(version(3)))));
     }
 
     @Test
@@ -361,7 +361,7 @@ class RegisterOperationTest {
     void aFunctionThatRefusesChangesNothingAndIsReportedWhenAQuorumHasTheValue() {
         Refused.Reason refusal = new Refused.Reason() {};
         Mutation refused = new Mutation(OP, Conditions.NONE, new Effect.Update(_ -> new Next.None(refusal), null));
-        Propose propose = propose(write(refused), held(record(1, "a")));
+        Propose propose = propose(write(refused), held(record(1, "a")), ReplicaValue.NOTHING);
         assertThat(propose.record()).isEqualTo(record(1, "a").at(BALLOT));
         assertThat(propose.result()).isEqualTo(new Result.Refused(refusal));
     }

@@ -71,7 +71,8 @@ class UpdateBatchTest {
     @Test
     void allMayBeRefused() {
         change.join(part(2, "b"));
-        Propose round = round(100, held(record(4, "x")));
+        Propose round = (Propose) operation.decide(
+                new Promises(List.of(held(record(4, "x")), ReplicaValue.NOTHING), false), ballot(100), TIME);
         assertThat(round.record().body()).isEqualTo(body("x"));
         change.end(new Refused(((Result.Refused) round.result()).reason()), operation);
         assertThat(reported).containsExactly(new Refused(Cause.TABOO), new Refused(Cause.TABOO));
