@@ -35,8 +35,6 @@ kadmos:
     reclaim-after: 5m
     cache-reserve: 15%
     value-files: auto
-    transactions: auto
-    access: auto
   policies:
     file:
   audit:
@@ -59,7 +57,7 @@ kadmos:
     slow-request: 500ms
     log-keys: false
     auth:
-      mode: none
+      mode: auto
       tokens-file:
   tracing:
     endpoint:

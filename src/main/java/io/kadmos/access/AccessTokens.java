@@ -1,8 +1,5 @@
 package io.kadmos.access;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 import io.kadmos.access.issuer.Issuer;
@@ -78,13 +75,5 @@ public final class AccessTokens {
     public String toString() {
         return tokens.size() + (tokens.size() == 1 ? " token" : " tokens")
                 + (identities.isEmpty() ? "" : ", identities: " + identities.size());
-    }
-
-    static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must offer SHA-256", e);
-        }
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.access.issuer.Issuer;
 import io.kadmos.access.issuer.Issuers;
+import io.kadmos.format.Digests;
 
 /**
  * An entry of {@code identities}: rules for the tokens of one issuer that have certain claims.
@@ -44,6 +45,6 @@ record Identity(String name, Issuer issuer, SortedMap<String, String> claims, @N
         String text = Stream.concat(Stream.of(Objects.toString(issuer.url(), ""), issuer.audience()),
                 claims.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue())))
                 .map(each -> each.length() + ":" + each).collect(Collectors.joining());
-        return HexFormat.of().formatHex(AccessTokens.sha256(text), 0, FINGERPRINT_BYTES);
+        return HexFormat.of().formatHex(Digests.of("SHA-256", text), 0, FINGERPRINT_BYTES);
     }
 }

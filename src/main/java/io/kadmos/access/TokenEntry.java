@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.format.Digests;
 import io.kadmos.format.Json;
 
 /**
@@ -43,7 +44,7 @@ public record TokenEntry(String sha256, AccessToken token) {
     }
 
     public static String hashOf(String text) {
-        return HexFormat.of().formatHex(AccessTokens.sha256(text));
+        return HexFormat.of().formatHex(Digests.of("SHA-256", text));
     }
 
     public String name() {

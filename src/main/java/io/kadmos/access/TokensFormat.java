@@ -31,7 +31,7 @@ final class TokensFormat {
     /** The API adds these to an entry. It ignores them in a request, so that a client can send an entry back. */
     private static final List<String> REPORTED_FIELDS = List.of("source", "createdBy", "createdAt", "warnings");
 
-    private final YamlEntries yaml = new YamlEntries();
+    private final YamlEntries yaml = new YamlEntries(_ -> "");
 
     private TokensFormat() {}
 

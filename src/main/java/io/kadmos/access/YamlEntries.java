@@ -14,8 +14,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** Reads the named entries of the tokens file, with errors that name the line, the entry and the cause. */
-final class YamlEntries {
+/** Reads the nodes of a tokens or policies file, with errors that name the line, the entry and the cause. */
+public final class YamlEntries {
 
     static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     static final String NAME_RULE = "name must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin"
@@ -24,9 +24,15 @@ final class YamlEntries {
     /** The line in which each unique value was first seen. */
     private final Map<String, Integer> seen = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
+    private final Function<Node, String> detail;
     private String kind = "";
     /** The entry that is being parsed, as messages name it. */
     private String entry = "";
+
+    /** Takes what an error says about the name of an unknown member. In a tokens file, that name could be a token. */
+    public YamlEntries(Function<Node, String> detail) {
+        this.detail = detail;
+    }
 
     /** Parses the entries of an optional section. */
     <T> List<T> section(Node root, String name, String ofEach, int max, Function<Node, T> parser) {
@@ -77,14 +83,16 @@ final class YamlEntries {
         }
     }
 
-    void requireOnly(Node node, String what, List<String> names) {
+    /** Requires a mapping without other members. */
+    public void requireOnly(Node node, String what, List<String> names) {
         if (!(node instanceof MappingNode mapping)) {
             throw invalid(node, what + " must be a mapping with " + String.join(", ", names));
         }
         for (NodeTuple each : mapping.getValue()) {
             if (asText(each.getKeyNode()).filter(names::contains).isEmpty()) {
                 throw invalid(each.getKeyNode(),
-                        what + " has an unknown member; it must have only " + String.join(", ", names));
+                        what + " has an unknown member" + detail.apply(each.getKeyNode()) + "; it must have only "
+                                + String.join(", ", names));
             }
         }
     }
@@ -106,11 +114,13 @@ final class YamlEntries {
         return asText(node).orElseThrow(() -> invalid(node, name + " must be text; put it in quotes"));
     }
 
-    Node member(Node mapping, String name) {
+    /** The value of a required member. */
+    public Node member(Node mapping, String name) {
         return find(mapping, name).orElseThrow(() -> invalid(mapping, name + " is missing"));
     }
 
-    static Optional<Node> find(Node node, String name) {
+    /** The value of an optional member. */
+    public static Optional<Node> find(Node node, String name) {
         return node instanceof MappingNode mapping
                 ? mapping.getValue().stream().filter(each -> asText(each.getKeyNode()).equals(Optional.of(name)))
                         .map(NodeTuple::getValueNode).findFirst()
@@ -127,7 +137,8 @@ final class YamlEntries {
                 : Optional.empty();
     }
 
-    IllegalArgumentException invalid(Node node, String cause) {
+    /** An error at the position of a node. */
+    public IllegalArgumentException invalid(Node node, String cause) {
         return new IllegalArgumentException(position(node) + cause);
     }
 
@@ -135,7 +146,8 @@ final class YamlEntries {
         return "line " + line(node) + entry + ": ";
     }
 
-    static int line(Node node) {
+    /** The line of a node, from 1. */
+    public static int line(Node node) {
         return node.getStartMark().getLine() + 1;
     }
 }

@@ -9,6 +9,8 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
+import io.kadmos.format.Digests;
+
 /**
  * A hash of a valid tokens file that ignores comments, layout, quotes and order. Nodes of different versions compare
  * it, so it must not change. It has only 32 bits, because the management port shows it without authentication.
@@ -18,7 +20,7 @@ final class YamlHash {
     private YamlHash() {}
 
     static int of(Node root) {
-        return ByteBuffer.wrap(AccessTokens.sha256(digest(root))).getInt();
+        return ByteBuffer.wrap(Digests.of("SHA-256", digest(root))).getInt();
     }
 
     private static String digest(Node node) {
@@ -29,6 +31,6 @@ final class YamlHash {
                     .map(entry -> digest(entry.getKeyNode()) + ":" + digest(entry.getValueNode()));
             default -> Stream.empty();
         };
-        return HexFormat.of().formatHex(AccessTokens.sha256(parts.sorted().collect(Collectors.joining(","))));
+        return HexFormat.of().formatHex(Digests.of("SHA-256", parts.sorted().collect(Collectors.joining(","))));
     }
 }

@@ -14,8 +14,8 @@ import io.kadmos.service.StopCheck;
 
 final class SafeStopTest {
 
-    private static final StopCheck SAFE = new StopCheck("k-0", true, 0, false, List.of(), "safe");
-    private static final StopCheck NEEDED = new StopCheck("k-0", false, 1, true, List.of("k-1"), "needed");
+    private static final StopCheck SAFE = new StopCheck("k-0", true, 0, false, List.of(), List.of(), "safe");
+    private static final StopCheck NEEDED = new StopCheck("k-0", false, 1, true, List.of("k-1"), List.of(), "needed");
     private static final StopTurn QUEUED = new StopTurn.Queued(new Pod("k", 0), Instant.EPOCH.plusSeconds(3600),
             Set.of());
 
@@ -35,7 +35,7 @@ final class SafeStopTest {
 
     @Test
     void doesNotWaitForSlotsThatCanNeverSpareAReplica() {
-        check = new StopCheck("k-0", false, 1, false, List.of(), "two replicas");
+        check = new StopCheck("k-0", false, 1, false, List.of(), List.of(), "two replicas");
 
         assertThat(waited()).isEqualTo(SafeStop.INTERVAL);
     }

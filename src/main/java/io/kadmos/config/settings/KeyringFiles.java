@@ -59,7 +59,7 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
                 throw new IllegalArgumentException(name + SUFFIX + " must have at least " + Keyring.MIN_SECRET_LENGTH
                         + " characters");
             }
-            InvisibleCharacters.report("the keyring file " + name + SUFFIX, secret);
+            SettingWarnings.checkSecret("the keyring file " + name + SUFFIX, secret);
         });
         List<String> others = secrets.entrySet().stream().filter(each -> !each.getKey().equals(primary))
                 .map(Map.Entry::getValue).toList();

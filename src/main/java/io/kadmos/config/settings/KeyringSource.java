@@ -36,7 +36,7 @@ public final class KeyringSource {
         }
         String secret = cluster.secret();
         if (secret != null) {
-            InvisibleCharacters.report("kadmos.cluster.secret", secret);
+            SettingWarnings.checkSecret("kadmos.cluster.secret", secret);
             return new KeyringSource(Keyring.of(secret), null);
         }
         return new KeyringSource(insecure ? Keyring.insecure(cluster.name()) : Keyring.of(ownSecret.get()), null);

@@ -53,7 +53,8 @@ public final class Setting {
         }
     }
 
-    static void range(String key, Duration value, Duration min, Duration max) {
+    /** Requires a duration between two inclusive limits. */
+    public static void range(String key, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new OutOfRangeException(key, format(value), format(min), format(max));
         }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The action that the command line requests. Spring would ignore a setting without its two dashes, read a missing value
  * as empty, and join repeated values with a comma. Such a near miss of a real setting or flag aborts startup before
- * anything is created. {@link SettingsCheck} warns about arguments that resemble no setting.
+ * anything is created. {@link SettingsCheck} rejects the arguments that resemble no setting.
  */
 public sealed interface CommandLine {
 

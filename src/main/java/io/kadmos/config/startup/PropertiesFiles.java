@@ -12,8 +12,8 @@ import io.kadmos.config.settings.SettingWarnings;
  */
 final class PropertiesFiles {
 
-    /** The first two bytes of a UTF-8 character, decoded as ISO-8859-1. */
-    private static final Pattern UTF_8_CHARACTER = Pattern.compile("[\\xC2-\\xF4][\\x80-\\xBF]");
+    /** A zero byte of UTF-16, or the first two bytes of a UTF-8 character, decoded as ISO-8859-1. */
+    private static final Pattern GARBLED = Pattern.compile("\\x00|[\\xC2-\\xF4][\\x80-\\xBF]");
 
     private PropertiesFiles() {}
 
@@ -28,17 +28,9 @@ final class PropertiesFiles {
         for (String name : file.getPropertyNames()) {
             // Spring drops all other characters from a name, a byte order mark included.
             String read = name.replaceAll("[^\\p{Graph}]", "");
-            if (!SettingNames.claims(read)) {
-                continue;
-            }
-            if (name.indexOf('\0') >= 0) {
-                SettingWarnings.warn(file.getName() + " is encoded in UTF-16, which garbles all its values: it must"
-                        + " be ASCII or ISO-8859-1");
-                return;
-            }
-            if (UTF_8_CHARACTER.matcher(String.valueOf(file.getProperty(name))).find()) {
-                SettingWarnings.warn(file.getName() + " is read as ISO-8859-1, which garbles the UTF-8 characters in "
-                        + read + ": write them as \\uXXXX, or use a YAML file");
+            if (SettingNames.claims(read) && GARBLED.matcher(String.valueOf(file.getProperty(name))).find()) {
+                SettingWarnings.warn(file.getName() + " is read as ISO-8859-1, which garbles the UTF-8 or UTF-16"
+                        + " characters in " + read + ": save it as ASCII with \\uXXXX escapes, or use a YAML file");
             }
         }
     }

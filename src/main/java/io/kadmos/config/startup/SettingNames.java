@@ -32,6 +32,8 @@ final class SettingNames {
     /** Settings that Spring Boot reads but has no metadata for. Every node sets the second one itself. */
     private static final Set<String> UNDESCRIBED = Set.of("spring.application.json",
             "spring.backgroundpreinitializer.ignore");
+    /** What other programs call the option that names a configuration file. */
+    private static final Pattern CONFIGURATION_FILE = Pattern.compile("(conf|config|configuration)(file|path)?");
     private static final Pattern INDEX = Pattern.compile("\\[[^\\]]*]");
     private static final Pattern VARIABLE_INDEX = Pattern.compile("_[0-9]+(?=_|$)");
 
@@ -113,18 +115,33 @@ final class SettingNames {
                         .anyMatch(each -> Similarity.isTypo(flat(each).replace(".", ""), letters));
     }
 
-    /** Suggests a setting for an unknown name: its replacement, or the most similar setting. */
+    /** Suggests a setting for an unknown name: its replacement, its full name, or the most similar setting. */
     Optional<String> meantBy(String name) {
         String flat = withoutIndex(flat(name));
         Optional<String> replacement = metadata().stream()
                 .filter(each -> each.isRemoved() && flat(each.name()).equals(flat))
                 .flatMap(each -> Stream.ofNullable(each.replacement())).findFirst();
-        Optional<String> prefixed = Optional.of("kadmos." + name).filter(_ -> bundled.contains("kadmos." + flat));
-        return replacement.or(() -> prefixed)
+        return replacement.or(() -> abbreviatedBy(flat))
                 .or(() -> Stream.concat(defaults.keySet().stream(), valid().map(SettingMetadata::name))
                         .filter(each -> Similarity.isClose(flat(each), flat))
                         .min(Comparator.comparingInt((String each) -> Similarity.edits(flat(each), flat))
                                 .thenComparing(Comparator.naturalOrder())));
+    }
+
+    /** The shortest setting that ends with a name such as {@code data-dir} or {@code kadmos.auth.mode}. */
+    private Optional<String> abbreviatedBy(String flat) {
+        String letters = flat.replaceFirst("^kadmos\\.", "").replace(".", "");
+        if (CONFIGURATION_FILE.matcher(letters).matches()) {
+            return Optional.of("spring.config.additional-location");
+        }
+        return defaults.keySet().stream().filter(each -> each.startsWith("kadmos.") || each.startsWith("server."))
+                .filter(each -> Stream.iterate(flat(each), rest -> rest.contains("."), SettingNames::withoutFirstPart)
+                        .anyMatch(rest -> withoutFirstPart(rest).replace(".", "").equals(letters)))
+                .min(Comparator.comparingInt(String::length));
+    }
+
+    private static String withoutFirstPart(String name) {
+        return name.substring(name.indexOf('.') + 1);
     }
 
     /** Suggests an environment variable for a misspelled one. */

@@ -1,6 +1,7 @@
 package io.kadmos.config.startup;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -13,11 +14,12 @@ import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 import io.kadmos.config.settings.Setting;
+import io.kadmos.config.settings.SettingException;
 import io.kadmos.config.settings.SettingWarnings;
 
 /**
- * Reports configuration mistakes that Spring would ignore silently. A mistake aborts startup only if it would weaken
- * security or is a near miss of a real setting; any other mistake gets a warning. Runs before the first bean is
+ * Reports configuration mistakes that Spring would ignore silently. A mistake aborts startup if it may weaken
+ * security or lose a setting; any other mistake gets a warning. Runs before the first bean is
  * created, so a failed check has created no directory and sent no message.
  */
 final class SettingsCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -34,7 +36,7 @@ final class SettingsCheck implements ApplicationContextInitializer<ConfigurableA
         PropertiesFiles.check(environment);
         UnknownSettings.check(environment, names);
         checkEmptyValues(environment, names);
-        reportOtherArguments(environment);
+        checkOtherArguments(environment);
         reportMovedEndpoints(environment);
         reportOpenPeerPort(environment);
         if (context instanceof WebServerApplicationContext) {
@@ -57,14 +59,17 @@ final class SettingsCheck implements ApplicationContextInitializer<ConfigurableA
         }
     }
 
-    private static void reportOtherArguments(ConfigurableEnvironment environment) {
+    private static void checkOtherArguments(ConfigurableEnvironment environment) {
         String arguments = environment.getPropertySources().stream()
                 .filter(CommandLinePropertySource.class::isInstance).findFirst()
                 .map(each -> (String) each.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME))
                 .orElse("");
-        if (!arguments.isBlank() && !CommandLine.STARTS.contains(arguments)) {
-            SettingWarnings.warn("ignoring the arguments " + arguments
-                    + ": a setting must be written as --name=value, and JVM options must come before -jar");
+        List<String> others = Stream.of(arguments.split(","))
+                .filter(each -> !each.isBlank() && !CommandLine.STARTS.contains(each)).toList();
+        if (!others.isEmpty()) {
+            throw new SettingException("unknown argument \"" + others.getFirst() + "\": a setting must be written as"
+                    + " --name=value, a file as --spring.config.additional-location=FILE, and JVM options must come"
+                    + " before -jar");
         }
     }
 

@@ -24,9 +24,9 @@ import org.yaml.snakeyaml.reader.ReaderException;
 
 import io.kadmos.config.settings.Setting;
 import io.kadmos.config.settings.SettingException;
-import io.kadmos.config.settings.SettingFiles;
 import io.kadmos.config.settings.ValueNotAllowedException;
 import io.kadmos.dht.storage.StorageException;
+import io.kadmos.format.Text;
 import io.kadmos.platform.net.PortUnavailableException;
 
 /** Describes a startup failure in one line, if an operator can correct it. */
@@ -59,9 +59,9 @@ final class StartFailures implements FailureAnalyzer {
             case PlaceholderResolutionException open -> open.getMessage() + ": a setting refers to an undefined"
                     + " setting or environment variable";
             case YAMLException yaml when yaml.getCause() instanceof CharacterCodingException ->
-                "a YAML configuration file is not valid UTF-8: " + SettingFiles.ENCODINGS;
-            case ReaderException yaml -> "a YAML configuration file contains the character U+%04X: %s"
-                    .formatted(yaml.getCodePoint(), SettingFiles.ENCODINGS);
+                "a YAML configuration file is not valid UTF-8: it " + Text.ENCODINGS;
+            case ReaderException yaml -> "a YAML configuration file contains the character U+%04X: it %s"
+                    .formatted(yaml.getCodePoint(), Text.ENCODINGS);
             default -> null;
         });
     }

@@ -1,7 +1,8 @@
 package io.kadmos.config.startup;
 
+import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -10,30 +11,30 @@ import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.SettingException;
 import io.kadmos.config.settings.SettingWarnings;
 
 /**
- * Finds unknown setting names, which Spring would ignore silently. A name aborts startup if it is a near miss of a real
- * setting or looks like a security setting. Other names get a warning, because scripts, placeholders and other programs
- * use names of their own.
+ * Finds unknown setting names, which Spring would ignore silently. An unknown argument aborts startup, and so does an
+ * unknown name that begins with {@code kadmos}, is a near miss of a real setting or looks like a security setting.
+ * Other names get a warning, because placeholders and other programs use names of their own.
  */
 final class UnknownSettings {
 
-    /** Kubernetes and Docker put the addresses of services into the environment; a service may be called kadmos. */
-    private static final Pattern SERVICE_LINK = Pattern.compile("[A-Z0-9_]+_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?"
-            + "|PORT(_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
-    private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
+    /** Kubernetes and Docker links describe services in variables, and a service may have any name. */
+    private static final Pattern SERVICE_LINK = Pattern.compile("(?s)[^=]+_((SERVICE_(HOST|PORT(_\\w+)?)|ENV_[^=]+"
+            + "|PORT_[0-9]+_(TCP|UDP|SCTP)(_\\w+)?)=.*|PORT=(tcp|udp|sctp)://.*|NAME=/[^/]+/[^/]+)");
     /** An operator who sets a name in these groups relies on a protection that the node would not have. */
-    private static final Pattern SECURITY = Pattern.compile("(kadmos[._](http[._]auth[._]|cluster[._](secret|keyring))"
-            + "|(management[._])?server[._]ssl[._]|spring[._](ssl|security)[._]).*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern SECURITY = Pattern
+            .compile("((management[._])?server[._]ssl|spring[._](ssl|security))[._].*", Pattern.CASE_INSENSITIVE);
     /** A property source that Spring itself fills with information about the application. */
     private static final String APPLICATION_INFO = "applicationInfo";
-    /** The variables of the command line client, which may share the node's environment. */
+    /** The variables of the command line client and of the Compose file, which may share the node's environment. */
     private static final Set<String> OF_CLIENT = Set.of("KADMOS_URL", "KADMOS_TOKEN", "KADMOS_CA_FILE",
-            "KADMOS_CERT_FILE", "KADMOS_KEY_FILE", "KADMOS_FENCE", "KADMOS_LEASE");
+            "KADMOS_CERT_FILE", "KADMOS_KEY_FILE", "KADMOS_FENCE", "KADMOS_LEASE", "KADMOS_ALLOW_FULL_DISKS",
+            "KADMOS_HOST", "KADMOS_CLIENT_CACHE");
     private static final String KADMOS = "kadmos";
 
     private final SettingNames names;
@@ -45,6 +46,7 @@ final class UnknownSettings {
 
     /** @throws SettingException listing all names that abort startup */
     static void check(ConfigurableEnvironment environment, SettingNames names) {
+        hideServiceLinks(environment, names);
         UnknownSettings unknown = new UnknownSettings(names);
         environment.getPropertySources().stream().filter(EnumerablePropertySource.class::isInstance)
                 .filter(each -> !each.getName().equals(APPLICATION_INFO))
@@ -61,25 +63,35 @@ final class UnknownSettings {
         }
     }
 
-    /** In files and arguments, the binding of {@link KadmosSettings} would refuse any unknown name below its prefix. */
+    /** A service called kadmos-peer would otherwise set {@code kadmos.peer.port} to its address. */
+    private static void hideServiceLinks(ConfigurableEnvironment environment, SettingNames names) {
+        String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        if (environment.getPropertySources().get(source) instanceof SystemEnvironmentPropertySource all) {
+            Map<String, Object> kept = new HashMap<>(all.getSource());
+            if (kept.keySet().removeIf(
+                    each -> SettingNames.claims(each) && isServiceLink(each, all) && names.knowsVariable(each))) {
+                environment.getPropertySources().replace(source, new SystemEnvironmentPropertySource(source, kept));
+            }
+        }
+    }
+
     private void properties(EnumerablePropertySource<?> source) {
         boolean isCommandLine = source instanceof CommandLinePropertySource;
-        boolean isBound = !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         Stream.of(source.getPropertyNames())
                 .filter(each -> SettingNames.claims(each) || (isCommandLine && !each.startsWith("otel.")))
                 .filter(each -> !names.knows(each))
-                .forEach(each -> report("unknown setting " + each, names.meantBy(each), names.isNearMiss(each)
-                        || SECURITY.matcher(each).matches() || (isBound && each.startsWith(KADMOS + "."))));
+                .forEach(each -> report("unknown setting " + each, names.meantBy(each),
+                        isCommandLine || isOfKadmos(each) || names.isNearMiss(each)
+                                || SECURITY.matcher(each).matches()));
     }
 
     /** The environment is shared with other programs, so only a KADMOS_* variable can abort startup. */
     private void variables(EnumerablePropertySource<?> source) {
         Stream.of(source.getPropertyNames()).filter(SettingNames::claims).filter(each -> !OF_CLIENT.contains(each))
-                .filter(each -> !isServiceLink(each, Objects.toString(source.getProperty(each), "")))
+                .filter(each -> !isServiceLink(each, source))
                 .filter(each -> each.indexOf('.') < 0 ? !names.knowsVariable(each) : !names.knows(each)).sorted()
                 .forEach(each -> report("unknown environment variable " + each, names.variableMeantBy(each),
-                        each.regionMatches(true, 0, KADMOS, 0, KADMOS.length())
-                                && (names.isNearMiss(each.replace('_', '.')) || SECURITY.matcher(each).matches())));
+                        isOfKadmos(each)));
     }
 
     private void report(String problem, Optional<String> meant, boolean isRefused) {
@@ -91,9 +103,11 @@ final class UnknownSettings {
         }
     }
 
-    private static boolean isServiceLink(String variable, String value) {
-        return SERVICE_LINK.matcher(variable).matches()
-                && (!variable.contains("_PORT") || variable.contains("_SERVICE_") || variable.matches(".*_PORT_[0-9].*")
-                        || SERVICE_ADDRESS.matcher(value).matches());
+    private static boolean isOfKadmos(String name) {
+        return name.regionMatches(true, 0, KADMOS, 0, KADMOS.length());
+    }
+
+    private static boolean isServiceLink(String variable, EnumerablePropertySource<?> source) {
+        return SERVICE_LINK.matcher(variable + "=" + source.getProperty(variable)).matches();
     }
 }

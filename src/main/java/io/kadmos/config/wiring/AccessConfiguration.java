@@ -8,6 +8,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -50,10 +52,15 @@ class AccessConfiguration {
     }
 
     @Bean
-    BrowserRules browserRules(KadmosSettings settings) {
-        boolean hasTokens = settings.http().auth().mode() == KadmosSettings.Auth.Mode.TOKEN;
-        return new BrowserRules(settings.http().allowedOrigins(), settings.http().allowedHosts(),
-                hasTokens ? Authentication.TOKENS : Authentication.NONE);
+    BrowserRules browserRules(KadmosSettings settings, ServerProperties server) {
+        Ssl tls = server.getSsl();
+        boolean needsCertificates = tls != null && tls.isEnabled() && tls.getClientAuth() == Ssl.ClientAuth.NEED;
+        Authentication authentication = switch (settings.http().auth().mode()) {
+            case TOKEN -> Authentication.TOKENS;
+            case NONE -> Authentication.NONE;
+            case AUTO -> needsCertificates ? Authentication.NONE : Authentication.UNSET;
+        };
+        return new BrowserRules(settings.http().allowedOrigins(), settings.http().allowedHosts(), authentication);
     }
 
     @Bean

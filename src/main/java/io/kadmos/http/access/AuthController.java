@@ -40,7 +40,7 @@ final class AuthController {
     @PostMapping(SESSION)
     Map<String, Object> session(HttpServletRequest request) {
         Authenticator tokens = authenticator.orElseThrow(() -> new Problem(Kind.FORBIDDEN,
-                "this node has no sessions, because kadmos.http.auth.mode is none"));
+                "this node has no sessions, because kadmos.http.auth.mode is not token"));
         String text = tokens.openSession(AuthorizationHeader.token(request));
         AccessToken session = tokens.authenticate(text).token();
         RequestAudit.add(request, Map.of("expiresAt", String.valueOf(session.expires())));

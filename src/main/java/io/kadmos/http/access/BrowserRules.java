@@ -21,11 +21,16 @@ public final class BrowserRules {
     private final boolean anyOrigin;
     private final List<Authority> hosts;
     private final boolean anyHost;
-    private final boolean hasTokens;
+    private final Authentication authentication;
 
     /** How clients of the node are authenticated. */
     public enum Authentication {
-        NONE, TOKENS
+        /** The operator has chosen nothing, so only clients on loopback are served. */
+        UNSET,
+        /** Anyone who can connect is served, which may take a client certificate. */
+        NONE,
+        /** Requests need a token. */
+        TOKENS
     }
 
     /**
@@ -36,7 +41,7 @@ public final class BrowserRules {
      * @param authentication with tokens, a page that reaches the node by DNS rebinding can do nothing
      */
     public BrowserRules(List<String> allowedOrigins, List<String> allowedHosts, Authentication authentication) {
-        this.hasTokens = authentication == Authentication.TOKENS;
+        this.authentication = authentication;
         this.anyOrigin = allowedOrigins.contains(ANY);
         this.origins = allowedOrigins.stream().map(Origin::parse).flatMap(Optional::stream)
                 .collect(Collectors.toUnmodifiableSet());
@@ -56,6 +61,11 @@ public final class BrowserRules {
 
     private static String labels(String host) {
         return host.startsWith(ANY_LABEL) ? host.substring(ANY_LABEL.length()) : host;
+    }
+
+    /** Whether the client port serves only clients on loopback, wherever it listens. */
+    public boolean servesLoopbackOnly() {
+        return authentication == Authentication.UNSET;
     }
 
     /** Whether any foreign origin is allowed, so that responses vary by origin. */
@@ -80,7 +90,7 @@ public final class BrowserRules {
      * @param loopbackOnly whether the node listens on loopback only; then the default is strict, unless it has tokens
      */
     public boolean allowsHost(String header, boolean loopbackOnly) {
-        return allowsHostWithoutToken(header, loopbackOnly && !hasTokens);
+        return allowsHostWithoutToken(header, loopbackOnly && authentication != Authentication.TOKENS);
     }
 
     /** Like {@link #allowsHost}, for an anonymous read, which no token protects from DNS rebinding. */

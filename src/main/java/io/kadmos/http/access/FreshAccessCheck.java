@@ -40,11 +40,10 @@ record FreshAccessCheck(AccessGate gate, Routes routes) {
         }
     }
 
-    /** The same without authentication. Policies restrict neither reads nor imports. */
+    /** The same without authentication. Policies do not restrict reads. */
     void awaitPolicies(HttpServletRequest request) {
         String path = request.getRequestURI();
-        if (!gate.tryPass() && !path.equals("/cluster/import")
-                && (!READS.contains(request.getMethod()) || path.equals(StoredAccessController.POLICIES))) {
+        if (!gate.tryPass() && (!READS.contains(request.getMethod()) || path.equals(StoredAccessController.POLICIES))) {
             await(request);
         }
     }

@@ -62,7 +62,8 @@ record StoredAccessController(TokenService tokens, PolicyService policies, Token
     @DeleteMapping(TOKEN)
     void revokeToken(@PathVariable("name") String name, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        send(tokens.revoke(author(request), name), response);
+        boolean allowsSelf = Query.of(request).flag(Parameter.ALLOW_SELF);
+        send(tokens.revoke(author(request), name, allowsSelf), response);
     }
 
     @GetMapping(POLICIES)

@@ -81,6 +81,18 @@ public final class TokenAuthorization {
         }
     }
 
+    /**
+     * Lets only the console and monitoring pass while this node lacks access settings that it requires.
+     *
+     * @throws Problem for any other request
+     */
+    public void requireSafeguards(HttpServletRequest request) {
+        Optional<Problem> refusal = freshness.gate().refusal();
+        if (refusal.isPresent() && !OPEN.matcher(request.getRequestURI()).matches() && !isMonitoring(request)) {
+            throw refusal.get();
+        }
+    }
+
     private Principal authenticate(HttpServletRequest request) {
         String token = AuthorizationHeader.token(request);
         try {

@@ -43,11 +43,14 @@ final class AccessValve extends ValveBase {
                 if (limit.isOn() && !request.getRequestURI().startsWith("/console/")) {
                     limit.count(ClientNetwork.of(request.getRemoteAddr()));
                 }
+                authorization.requireSafeguards(request);
+                browsers.checkLoopback(request);
                 authorization.check(request, () -> browsers.allowsHostWithoutToken(request));
+                authorization.requireSafeguards(request); // the node may have joined while the request waited
             }
         } catch (Problem problem) {
             if (isWatch(request) && EventSources.tryDefer(problem, request, response)) {
-                response.setHeader("Kadmos-Initial", "true"); // or a mirror would take this node for an old version
+                response.setHeader("Kadmos-Initial", "true"); // or a mirror would take this node for another server
                 request.setAttribute(Problem.class.getName(), problem); // for the logs
             } else {
                 problems.write(problem, request, response);

@@ -28,12 +28,13 @@ final class BrowserValve extends ValveBase {
             + " Kadmos-Consistency, Kadmos-Fence, Accept-Ranges, Content-Range, Content-Encoding, Content-Disposition,"
             + " Kadmos-History, Kadmos-Caches, Date, Retry-After, Allow, WWW-Authenticate, Idempotent-Replayed,"
             + " Kadmos-Initial, Kadmos-Lease, Kadmos-Ticket, Kadmos-Content-Encoding, Kadmos-Heartbeat,"
-            + " Kadmos-Readiness";
+            + " Kadmos-Readiness, Kadmos-History-Limits";
     /** A list of header names that is short enough to echo in the response. */
     private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~, -]{1,1024}");
     /** Two hours, the longest that common browsers cache a preflight. Each request is still checked. */
     private static final String MAX_AGE_SECONDS = "7200";
     private static final Pattern PAGES = Pattern.compile("/|/console|/console/.*");
+    private static final Pattern HEALTH = Pattern.compile("/actuator/health(/.*)?");
 
     private final BrowserRules rules;
     private final Routes routes;
@@ -59,9 +60,7 @@ final class BrowserValve extends ValveBase {
         if (response.isError()) { // it is refused already, and the page may read why
             getNext().invoke(request, response);
         } else if (!rules.allowsHost(host(request), listensOnLoopbackOnly(request))) {
-            problems.write(new Problem(Kind.FORBIDDEN, "the Host header names a host that this node does not accept;"
-                    + " add the name to kadmos.http.allowed-hosts, or make the proxy send \"Host: localhost\""),
-                    request, response);
+            problems.write(foreignHost(), request, response);
         } else if (sender.foreign() && allowed == null && !isLinkToPages(request)) {
             problems.write(new Problem(Kind.FORBIDDEN, "cross-origin requests are not allowed from this origin; add the"
                     + " origin to kadmos.http.allowed-origins"), request, response);
@@ -70,6 +69,39 @@ final class BrowserValve extends ValveBase {
         } else {
             getNext().invoke(request, response);
         }
+    }
+
+    /**
+     * Keeps other machines, and their web pages, from a node whose operator has chosen no authentication mode. Both the
+     * connection and the client that a trusted proxy reports must be on loopback. Probes are exempt.
+     *
+     * @throws Problem if the request is not allowed
+     */
+    void checkLoopback(Request request) {
+        if (!rules.servesLoopbackOnly() || HEALTH.matcher(request.getRequestURI()).matches()) {
+            return;
+        }
+        if (!isLoopback(request.getPeerAddr()) || !isLoopback(request.getRemoteAddr())) {
+            throw new Problem(Kind.FORBIDDEN, "this node serves only clients on loopback until its operator chooses"
+                    + " tokens (kadmos.http.auth.mode=token), client certificates (server.ssl.client-auth=need), or"
+                    + " full access for anyone (kadmos.http.auth.mode=none, or KADMOS_HTTP_AUTH_MODE=none)");
+        }
+        if (!rules.allowsHostWithoutToken(host(request), true)) {
+            throw foreignHost();
+        }
+    }
+
+    private static boolean isLoopback(String address) {
+        try {
+            return InetAddress.ofLiteral(address).isLoopbackAddress();
+        } catch (IllegalArgumentException _) { // a proxy may report any text
+            return false;
+        }
+    }
+
+    private static Problem foreignHost() {
+        return new Problem(Kind.FORBIDDEN, "the Host header names a host that this node does not accept; add the name"
+                + " to kadmos.http.allowed-hosts, or make the proxy send \"Host: localhost\"");
     }
 
     boolean allowsHostWithoutToken(Request request) {

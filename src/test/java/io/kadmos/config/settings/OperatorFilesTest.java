@@ -9,15 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.LogLines;
 import io.kadmos.access.AccessTokens;
@@ -55,10 +53,10 @@ final class OperatorFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"windows-1252 | is not valid UTF-8 in line 2", "UTF-16LE | UTF-16"})
-    void namesAnyOtherEncoding(Charset charset, String cause) throws IOException {
+    @CsvSource({"windows-1252", "UTF-16LE"})
+    void rejectsAnyOtherEncoding(Charset charset) throws IOException {
         Path file = write("tokens", charset.name().startsWith("UTF") ? "tokens: []" : TOKENS, charset);
-        assertThatThrownBy(() -> tokens(file)).hasMessageContaining(cause);
+        assertThatThrownBy(() -> tokens(file)).hasMessageContaining("must be UTF-8");
 
         write("primary", "main", StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> KeyringFiles.read(directory)).hasMessageContainingAll("primary", "UTF-16");
@@ -77,7 +75,14 @@ final class OperatorFilesTest {
         write("primary", "main", StandardCharsets.UTF_8);
         write("main.key", MARK + SECRET + "\n", StandardCharsets.UTF_8);
         assertThat(warningsAbout(null, MARK + SECRET)).singleElement().asString()
-                .contains("main.key begins with 0xEF 0xBB 0xBF (byte order mark)").doesNotContain("sixteen");
+                .contains("main.key begins or ends with").doesNotContain("sixteen");
+    }
+
+    @Test
+    void keepsTheKeyOfAUtf16FileWithoutAByteOrderMark() throws IOException {
+        write("primary", "main", StandardCharsets.UTF_8);
+        write("main.key", SECRET, StandardCharsets.UTF_16LE);
+        assertThat(warningsAbout(null, String.join("\0", SECRET.split("")) + "\0")).hasSize(1);
     }
 
     @Test
@@ -87,21 +92,12 @@ final class OperatorFilesTest {
         assertThatThrownBy(() -> KeyringFiles.read(directory).keyring()).hasMessageContaining("main.key");
     }
 
-    static Stream<Arguments> invisibleCharacters() {
-        return Stream.of(Arguments.of(SECRET + "\n", "ends with 0x0A (line feed)"),
-                Arguments.of(SECRET + "\r\n", "ends with 0x0D (carriage return), 0x0A (line feed)"),
-                Arguments.of(SECRET + " ", "ends with 0x20 (space)"),
-                Arguments.of("\t" + SECRET, "begins with 0x09 (tab)"),
-                Arguments.of(MARK + SECRET, "begins with 0xEF 0xBB 0xBF (byte order mark)"),
-                Arguments.of(SECRET + "\u00A0", "ends with 0xC2 0xA0"),
-                Arguments.of("\uFFFD\uFFFD\uFFFD" + SECRET, "could not decode"));
-    }
-
     @ParameterizedTest
-    @MethodSource("invisibleCharacters")
-    void keepsInvisibleCharactersInASecretAndWarns(String secret, String warning) {
+    @ValueSource(strings = {SECRET + "\n", SECRET + "\r\n", SECRET + " ", "\t" + SECRET, MARK + SECRET,
+            SECRET + "\u00A0", "\uFFFD\uFFFD\uFFFD" + SECRET})
+    void keepsInvisibleCharactersInASecretAndWarns(String secret) {
         assertThat(warningsAbout(secret, secret)).singleElement().asString()
-                .contains("kadmos.cluster.secret", warning).doesNotContain("sixteen");
+                .contains("kadmos.cluster.secret begins or ends with").doesNotContain("sixteen");
     }
 
     /** Loads the secret, or else the keyring directory, and checks that the key is that of the expected text. */

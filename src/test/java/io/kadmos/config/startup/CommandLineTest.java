@@ -63,7 +63,7 @@ final class CommandLineTest {
     @ValueSource(strings = {"start", "", "-", "--", "-Xmx64m", "-Dmine=1", "--mine", "--mine=1 --mine=2",
             "--debug --debug", "--kadmos.peer.seeds=a:1 --kadmos.peer.seeds=b:1",
             "--spring.profiles.active=a --spring.profiles.active=b"})
-    void startsDespiteArgumentsThatLoseNoSetting(String arguments) {
+    void leavesOtherArgumentsToTheCheckOfTheSettings(String arguments) {
         assertThat(read(List.of(arguments.split(" ", -1)))).isEqualTo(new CommandLine.OneNode());
     }
 

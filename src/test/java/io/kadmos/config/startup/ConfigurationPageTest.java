@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,16 +41,13 @@ final class ConfigurationPageTest {
 
     private String section(SettingMetadata setting) {
         assertThat(setting.summary()).as(setting.name()).endsWith(".");
-        String variable = setting.name().replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
+        String reason = setting.reason().map(text -> ". " + text).orElse("");
         return "### `" + setting.name() + "`\n\n" + wrap(setting.summary(), "\n") + "\n"
-                + "- Type: " + type(setting) + "\n"
-                + "- Default: " + defaultOf(setting.name()) + "\n"
-                + setting.reason().map(reason -> "- " + wrap("Reason for the default: " + reason, "\n  ")).orElse("")
-                + setting.range().map(range -> "- " + wrap("Range: " + range, "\n  ")).orElse("")
-                + "- Environment variable: `" + variable + "`\n";
+                + "- " + wrap("Default: " + defaultOf(setting.name()) + reason, "\n  ")
+                + setting.range().map(range -> "- " + wrap("Range: " + range, "\n  ")).orElse("");
     }
 
-    /** One row per setting, with the comment above the setting or above one of its parents. */
+    /** One row for each setting that has a comment above it, or above one of its parents. */
     private String springTable() throws IOException {
         StringBuilder table = new StringBuilder("| Setting | Default | Notes |\n|---|---|---|\n");
         List<String> path = new ArrayList<>();
@@ -76,7 +72,7 @@ final class ConfigurationPageTest {
     }
 
     private String row(String name, String notes) {
-        return name.matches("(kadmos|logging\\.level\\.(org|io\\.opentelemetry))\\..*")
+        return notes.isEmpty() || name.matches("(kadmos|logging\\.level\\.(org|io\\.opentelemetry))\\..*")
                 ? ""
                 : "| `" + name + "` | " + defaultOf(name) + " | " + notes + " |\n";
     }
@@ -84,18 +80,6 @@ final class ConfigurationPageTest {
     private String defaultOf(String name) {
         String value = defaults.getOrDefault(name, "");
         return value.isEmpty() ? "empty" : "`" + value + "`";
-    }
-
-    private static String type(SettingMetadata setting) {
-        String type = setting.type().replaceFirst(".*[.$]", "").toLowerCase(Locale.ROOT);
-        return switch (type) {
-            case "string>" -> "comma-separated list";
-            case "datasize" -> "size";
-            case "share" -> "percentage";
-            case "double" -> "number";
-            case "access", "engine", "level", "mode", "placement", "transactions", "valuefiles" -> "string";
-            default -> type;
-        };
     }
 
     private static String wrap(String text, String separator) {

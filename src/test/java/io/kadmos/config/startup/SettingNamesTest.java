@@ -29,7 +29,8 @@ final class SettingNamesTest {
     @CsvSource({"server.prot, server.port", "server.tomcat.thread.max, server.tomcat.threads.max",
             "kadmos.node.datadir2, kadmos.node.data-dir", "kadmos.peers.seed, kadmos.peer.seeds",
             "logging.file, logging.file.name", "spring.config.locaton, spring.config.location",
-            "kadmos.http.max-inflight-requests, ''", "server, ''", "data-dir, ''", "kadmos, ''", "x, ''"})
+            "kadmos.http.max-inflight-requests, ''", "server, ''", "data-dir, kadmos.node.data-dir",
+            "kadmos, ''", "x, ''"})
     void suggestsTheSettingForAMisspeltName(String name, String meant) {
         assertThat(names.knows(name)).isFalse();
         assertThat(names.meantBy(name).orElse("")).isEqualTo(meant);

@@ -1,5 +1,6 @@
 package io.kadmos.config.startup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
@@ -28,6 +29,9 @@ final class SettingsCheckTest {
             "KADMOS_PEERPORT  | unknown environment variable KADMOS_PEERPORT; did you mean KADMOS_PEER_PORT?",
             "KADMOS_HTTP_AUTH_ENABLED   | unknown environment variable KADMOS_HTTP_AUTH_ENABLED",
             "KADMOS_CLUSTER_SECRET_FILE | unknown environment variable KADMOS_CLUSTER_SECRET_FILE",
+            "KADMOS_AUTH_MODE | unknown environment variable KADMOS_AUTH_MODE; did you mean KADMOS_HTTP_AUTH_MODE?",
+            "KADMOS_DATA_DIR  | unknown environment variable KADMOS_DATA_DIR; did you mean KADMOS_NODE_DATADIR?",
+            "KADMOS_CLUSTER_SIZE | unknown environment variable KADMOS_CLUSTER_SIZE",
             "kadmos.node.nmae | unknown environment variable kadmos.node.nmae"})
     void refusesVariablesThatAreNoSettings(String variable, String line) {
         assertThatThrownBy(() -> check(environment(Map.of(variable, "x"), Map.of(), Map.of())))
@@ -39,10 +43,21 @@ final class SettingsCheckTest {
             "KADMOS_PORT, tcp://10.0.0.1:8080", "KADMOS_SERVICE_HOST, 10.0.0.1", "KADMOS_SERVICE_PORT, 8080",
             "KADMOS_SERVICE_PORT_HTTP, 8080", "KADMOS_HEADLESS_PORT_7400_UDP_ADDR, 10.0.0.1",
             "KADMOS_PORT_8080_TCP, tcp://10.0.0.1:8080", "SERVER_SOFTWARE, apache", "SPRING_PROFILES_ACTIVE, dev",
-            "OTHER_KADMOS_VARIABLE, x", "KADMOS_HOME, /opt/kadmos", "KADMOS_JAR, kadmos.jar", "KADMOS_VERSION, 1",
-            "KADMOS_PEER_ADVERTISEDHOST, ''", "KADMOS_NODE_COLOUR, red", "KADMOS_CLUSTER_SIZE, 3", "SERVER_PROT, 1"})
+            "OTHER_KADMOS_VARIABLE, x", "KADMOS_HOST, 0.0.0.0", "KADMOS_ALLOW_FULL_DISKS, true", "KADMOS_URL, a",
+            "KADMOS_PEER_ADVERTISEDHOST, ''", "KADMOS_NAME, /web/kadmos", "KADMOS_ENV_LANG, C",
+            "KADMOS_HTTP_AUTH_SERVICE_HOST, 10.0.0.1", "KADMOS_2_PORT_53_UDP_PROTO, udp", "SERVER_PROT, 1"})
     void takesVariablesThatAreSettingsOrAddressesOfServicesOrOfOtherPrograms(String variable, String value) {
         check(environment(Map.of(variable, value), Map.of(), Map.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KADMOS_PEER_PORT, kadmos.peer.port", "SERVER_PORT, server.port"})
+    void takesNoSettingFromTheAddressOfAService(String variable, String setting) {
+        StandardEnvironment environment = environment(Map.of(variable, "tcp://10.0.0.1:80", "KADMOS_NODE_NAME", "a"),
+                Map.of(), Map.of(setting, "7"));
+        check(environment);
+        assertThat(environment.getProperty(setting)).isEqualTo("7");
+        assertThat(environment.getProperty("kadmos.node.name")).isEqualTo("a");
     }
 
     @Test
@@ -52,13 +67,13 @@ final class SettingsCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kadmos.node.nmae", "server.prot"})
+    @ValueSource(strings = {"kadmos.node.nmae", "kadmos.auth.mode", "server.prot"})
     void refusesPropertiesOfTheProcessAndOfFilesThatAreNoSettings(String name) {
         assertThatThrownBy(() -> check(environment(Map.of(), Map.of(name, "x"), Map.of())))
                 .hasMessageStartingWith("unknown setting " + name);
         assertThatThrownBy(() -> check(environment(Map.of(), Map.of(), Map.of(name, "x"))))
                 .hasMessageStartingWith("unknown setting " + name);
-        check(environment(Map.of(), Map.of("java.home", "x", "kadmos.home", "y"), Map.of("my.placeholder", "z")));
+        check(environment(Map.of(), Map.of("java.home", "x"), Map.of("my.placeholder", "z")));
     }
 
     @ParameterizedTest

@@ -72,7 +72,7 @@ final class StartFailuresTest {
             "kadmos.http.allowed-origins=app | an origin",
             "kadmos.http.allowed-origins=* | an origin",
             "kadmos.http.allowed-hosts=http://a | a host",
-            "kadmos.http.auth.mode=basic | none or token",
+            "kadmos.http.auth.mode=basic | auto or none or token",
             "kadmos.http.auth.tokens-file=f | empty unless",
             "kadmos.tracing.endpoint=here | a URL",
             "kadmos.tracing.endpoint=http://c:4318 | a URL",

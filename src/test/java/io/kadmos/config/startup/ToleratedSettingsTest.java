@@ -45,16 +45,7 @@ final class ToleratedSettingsTest {
             "spring.mvc.hiddenmethod.filter.enabled  | true       | false",
             "spring.mvc.formcontent.filter.enabled   | true       | false",
             "spring.main.lazy-initialization         | true       | false",
-            "server.tomcat.uri-encoding              | ISO-8859-1 | UTF-8",
-            "server.tomcat.keep-alive-timeout        | -1         | 86400000ms",
-            "server.tomcat.keep-alive-timeout        | 30d        | 86400000ms",
-            "server.tomcat.connection-timeout        | 500ms      | 1000ms",
-            "server.tomcat.max-connections           | -1         | 1000000",
-            "server.tomcat.accept-count              | 100000     | 65535",
-            "server.tomcat.max-keep-alive-requests   | 0          | 1",
-            "server.tomcat.max-swallow-size          | 3GB        | 1073741824B",
-            "server.max-http-request-header-size     | 1MB        | 65536B",
-            "server.max-http-request-header-size     | 1KB        | 4096B"})
+            "server.tomcat.uri-encoding              | ISO-8859-1 | UTF-8"})
     void replacesAValueThatANodeCannotUse(String name, String given, String used, CapturedOutput log) {
         assertThat(start("--" + name + "=" + given).getProperty(name)).isEqualTo(used);
         assertThat(log.getOut()).containsPattern("WARN .*\\Q" + name + "=" + given + " is ignored\\E");
@@ -66,22 +57,43 @@ final class ToleratedSettingsTest {
             "management.server.base-path                  | /s      | moves the health or metrics endpoints",
             "management.endpoints.web.path-mapping.health | up      | moves the health or metrics endpoints",
             "management.server.port                       | ''      | is empty",
-            "kadmos.peer.bind-host                        | ''      | is empty",
-            "server.tomcat.threads.max                    | 50      | has no effect",
-            "server.tomcat.max-http-form-post-size        | 10MB    | has no effect",
-            "server.tomcat.resource.cache-ttl             | 1s      | has no effect",
-            "mine                                         | 1       | has no effect",
-            "spring.datasource.url                        | jdbc:h2 | has no effect",
-            "logging.file                                 | a.log   | has no effect; did you mean logging.file.name?"})
+            "kadmos.peer.bind-host                        | ''      | is empty"})
     void keepsAValueAndWarns(String name, String value, String warning, CapturedOutput log) {
         assertThat(start("--" + name + "=" + value).getProperty(name)).isEqualTo(value);
         assertThat(log.getOut()).containsPattern("WARN .*\\Q" + name + "\\E.*\\Q" + warning + "\\E");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+            "server.tomcat.keep-alive-timeout    | -1    | between 1s and 1d",
+            "server.tomcat.keep-alive-timeout    | 30d   | between 1s and 1d",
+            "server.tomcat.connection-timeout    | 500ms | between 1s and 10m",
+            "server.tomcat.max-connections       | -1    | between 1 and 1000000",
+            "server.max-http-request-header-size | 1MB   | between 4096 and 65536",
+            "server.max-http-request-header-size | 1KB   | between 4096 and 65536"})
+    void refusesALimitOfTheWebServerThatIsOutOfRange(String name, String value, String range) {
+        assertThatThrownBy(() -> start("--" + name + "=" + value)).hasMessageContainingAll(name, range);
+    }
+
     @Test
-    void warnsAboutArgumentsThatAreNoSettings(CapturedOutput log) {
-        start("start", "-Xmx64m");
-        assertThat(log.getOut()).contains("ignoring the arguments start,-Xmx64m");
+    void warnsAboutUnknownSettingsOfLibrariesInAFile(CapturedOutput log) throws IOException {
+        start("serve",
+                file("a.properties", "spring.datasource.url=jdbc:h2\nlogging.file=a.log", StandardCharsets.UTF_8));
+        assertThat(log.getOut()).contains("spring.datasource.url has no effect",
+                "logging.file has no effect; did you mean logging.file.name?");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+            "--config=/etc/kadmos.yml | did you mean spring.config.additional-location?",
+            "--config /etc/kadmos.yml | did you mean spring.config.additional-location?",
+            "serve /etc/kadmos.yml    | --spring.config.additional-location=FILE",
+            "--data-dir=/data         | did you mean kadmos.node.data-dir?",
+            "--port=1                 | did you mean server.port?",
+            "--mine=1                 | unknown setting mine",
+            "start -Xmx64m            | JVM options must come before -jar"})
+    void toleratesNoArgumentThatIsNotASetting(String arguments, String error) {
+        assertThatThrownBy(() -> start(arguments.split(" "))).hasMessageContaining(error);
     }
 
     @Test
@@ -123,7 +135,7 @@ final class ToleratedSettingsTest {
     @Test
     void warnsAboutUtf8CharactersInProperties(CapturedOutput log) throws IOException {
         start(file("a.properties", "kadmos.cluster.secret=sixteen chäracters", StandardCharsets.UTF_8));
-        assertThat(log.getOut()).contains("a.properties", "the UTF-8 characters in kadmos.cluster.secret")
+        assertThat(log.getOut()).contains("a.properties", "UTF-8 or UTF-16 characters in kadmos.cluster.secret")
                 .doesNotContain("sixteen");
     }
 
@@ -131,7 +143,7 @@ final class ToleratedSettingsTest {
     @ValueSource(strings = {"UTF-16", "UTF-16LE"})
     void warnsAboutPropertiesInUtf16(Charset charset, CapturedOutput log) throws IOException {
         start(file("a.properties", "kadmos.cluster.secret=sixteen characters\r\n", charset));
-        assertThat(log.getOut()).contains("a.properties").containsOnlyOnce("is encoded in UTF-16");
+        assertThat(log.getOut()).contains("a.properties").containsOnlyOnce("UTF-16 characters in");
     }
 
     @ParameterizedTest

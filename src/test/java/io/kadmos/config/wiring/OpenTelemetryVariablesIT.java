@@ -134,9 +134,10 @@ final class OpenTelemetryVariablesIT {
     }
 
     @Test
-    void keepsItsOwnEndpointWhenAVariableIsUnusable() {
+    void anUnusableVariableAlsoTurnsOffItsOwnEndpoint() {
         variables.putAll(Map.of("KADMOS_TRACING_ENDPOINT", url + "/own", "OTEL_RESOURCE_ATTRIBUTES", "broken"));
-        assertThat(LogLines.warnings(LOGGER, () -> assertThat(exported().path()).isEqualTo("/own"))).singleElement()
+        assertThat(LogLines.warnings(LOGGER, () -> run(context -> assertThat(isTraced(context)).isFalse())))
+                .singleElement()
                 .asString().contains("otel.resource.attributes");
     }
 

@@ -129,7 +129,7 @@ final class IdentityIT {
     @Test
     void recordsAdministrativeActions() throws InterruptedException {
         String backup = gateway.get("/cluster/export?prefix=public/", OPS).body();
-        gateway.send("POST", "/cluster/import", backup, OPS, LINES);
+        gateway.send("POST", "/cluster/import?existing=replace", backup, OPS, LINES);
         gateway.send("POST", "/cluster/recover", "{}", OPS, "Content-Type: application/json");
         assertThat(expect("/cluster/", "GET /cluster/export 0 started", "GET /cluster/export 200 read",
                 "POST /cluster/import 0 started", "POST /cluster/import 200 applied",
