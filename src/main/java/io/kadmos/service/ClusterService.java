@@ -39,6 +39,7 @@ import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.CachedReading;
 import io.kadmos.service.store.NodeCalls;
 
 /** Inspects and administers the cluster. Each method throws a {@link Problem} after the deadline. Thread-safe. */
@@ -52,11 +53,14 @@ public final class ClusterService {
     private final Node node;
     private final NodeCalls calls;
     private final Call call;
+    private final CachedReading<NodeStatus> recent;
 
     ClusterService(Node node, NodeCalls calls) {
         this.node = node;
         this.calls = calls;
         this.call = calls.of(Requester.NODE);
+        this.recent = new CachedReading<>(node::status, System::nanoTime, Duration.ofMillis(250),
+                Duration.ofSeconds(5));
     }
 
     public ListOutcome list(Slot slot, @Nullable Key after) {
@@ -84,6 +88,11 @@ public final class ClusterService {
 
     public NodeStatus status() {
         return calls.await(node.status());
+    }
+
+    /** A status for polling. Computing one scans all slots on the event loop, which slows down every write. */
+    public NodeStatus recentStatus() {
+        return recent.latest().orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.OVERLOADED));
     }
 
     /** Whether this node has probably bootstrapped by mistake, and so lacks the keys of its former cluster. */
@@ -181,6 +190,7 @@ public final class ClusterService {
                         "\"node\" must be the name of a node in /cluster/nodes"));
         List<SlotActivity> slots = calls.await(node.slotActivity(responding, call), call);
         return StopCheck.of(target, nodes, slots, status.replicationFactor(),
-                node -> responding.contains(node.id()) && !isLeaving.test(node.name()));
+                node -> responding.contains(node.id()) && !isLeaving.test(node.name()))
+                .beside(status.duplicateNodes());
     }
 }

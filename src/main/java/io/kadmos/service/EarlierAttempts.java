@@ -1,5 +1,6 @@
 package io.kadmos.service;
 
+import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -13,12 +14,14 @@ import io.kadmos.dht.register.WriteSearch;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.service.CopyService.Transfer;
+import io.kadmos.service.api.Content;
 import io.kadmos.service.api.KeyAudit;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.NodeCalls;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.Results;
@@ -38,16 +41,34 @@ public final class EarlierAttempts {
     private final KeyOperations store;
     private final Node node;
     private final NodeCalls calls;
+    private final RepeatedPuts repetitions;
     private final Results results;
 
-    EarlierAttempts(KeyOperations store, Node node, NodeCalls calls, GatewaySettings settings) {
+    EarlierAttempts(KeyOperations store, Node node, NodeCalls calls, LargeValues large, GatewaySettings settings) {
         this.store = store;
         this.node = node;
         this.calls = calls;
+        this.repetitions = new RepeatedPuts(store, large);
         this.results = new Results(settings.maxValueBytes());
     }
 
-    /** The success of a request that ends by storing this key: a PUT, a MKCOL, or the COPY of a file. */
+    /**
+     * The success of a PUT, whose body is then read to its end.
+     *
+     * @throws io.kadmos.problem.Problem if the earlier attempt had another body
+     */
+    public Optional<Written> ofPut(Requester requester, Key key, Optional<String> idempotencyKey, Content sent)
+            throws IOException {
+        ClientWrite write = write(requester, key, ClientWrite.Kind.PUT, idempotencyKey);
+        Optional<Written> earlier = find(Action.PUT, write);
+        if (earlier.isPresent()) {
+            report(Action.PUT, write, repetitions.requireSameValue(requester, key, earlier.get(), sent.length(),
+                    RepeatedPuts.checksummed(sent.bytes())));
+        }
+        return earlier;
+    }
+
+    /** The success of a request that ends by storing this key: a MKCOL, or the COPY of a file. */
     public Optional<Written> ofPut(Requester requester, Key key, Optional<String> idempotencyKey) {
         return ofLastWrite(Action.PUT, write(requester, key, ClientWrite.Kind.PUT, idempotencyKey));
     }
@@ -75,13 +96,13 @@ public final class EarlierAttempts {
     public Optional<Written> ofFolderDelete(Requester requester, Key folder, Optional<String> idempotencyKey) {
         return ofDelete(requester, folder, idempotencyKey)
                 .or(() -> requester.principal().allows(Action.DELETE, folder)
-                        ? success(store.earlierUnchanged(deleteOf(requester, folder, idempotencyKey)))
+                        ? success(store.idempotency().earlierUnchanged(deleteOf(requester, folder, idempotencyKey)))
                         : Optional.empty());
     }
 
     /** Records the success of the DELETE of a folder that has left its absent marker alone. */
     void rememberFolderDelete(Requester requester, Key folder, Optional<String> idempotencyKey) {
-        store.rememberUnchanged(deleteOf(requester, folder, idempotencyKey));
+        store.idempotency().rememberUnchanged(deleteOf(requester, folder, idempotencyKey));
     }
 
     private static ClientWrite deleteOf(Requester requester, Key key, Optional<String> idempotencyKey) {
@@ -91,13 +112,13 @@ public final class EarlierAttempts {
     /** The success of a COPY or MOVE of a folder. */
     public Optional<Written> ofTransfer(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
         return folders.isAllowed(requester.principal())
-                ? success(store.anyEarlierOutcome(lastWriteOf(requester, folders, idempotencyKey)))
+                ? success(store.idempotency().anyEarlierOutcome(lastWriteOf(requester, folders, idempotencyKey)))
                 : Optional.empty();
     }
 
     /** Records the success of a transfer that has to leave the marker of its destination as it is. */
     void rememberTransfer(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
-        store.rememberUnchanged(lastWriteOf(requester, folders, idempotencyKey));
+        store.idempotency().rememberUnchanged(lastWriteOf(requester, folders, idempotencyKey));
     }
 
     /**
@@ -114,14 +135,20 @@ public final class EarlierAttempts {
     }
 
     private Optional<Written> ofLastWrite(Action action, ClientWrite write) {
-        Requester requester = write.requester();
-        if (!requester.principal().allows(action, write.key())) {
-            return Optional.empty();
-        }
-        Optional<Written> earlier = success(store.earlierOutcome(write));
-        earlier.ifPresent(written -> requester.audit().ended(requester.principal(), action.name(), write.key(),
-                new KeyAudit.Changed(written.applied())));
+        Optional<Written> earlier = find(action, write);
+        earlier.ifPresent(written -> report(action, write, written));
         return earlier;
+    }
+
+    private Optional<Written> find(Action action, ClientWrite write) {
+        return write.requester().principal().allows(action, write.key())
+                ? success(store.idempotency().earlierOutcome(write))
+                : Optional.empty();
+    }
+
+    private static void report(Action action, ClientWrite write, Written written) {
+        write.requester().audit().ended(write.requester().principal(), action.name(), write.key(),
+                new KeyAudit.Changed(written.applied()));
     }
 
     private Optional<Written> success(@Nullable WriteOutcome earlier) {

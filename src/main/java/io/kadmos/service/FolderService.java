@@ -107,12 +107,9 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
         return walk.result();
     }
 
-    /**
-     * A disk at its reserve rejects the delete of a key that has never existed (protocol.md S1). Otherwise an absent
-     * marker is deleted too, because nodes before version 0.11.0 recognize a repetition only by that write.
-     */
+    /** An absent marker is not deleted, because a disk at its reserve would reject that (protocol.md S1). */
     private void deleteMarker(Requester requester, Key folder, Optional<String> idempotencyKey) throws IOException {
-        if (store.isAnyDiskAtReserve() && find(requester, folder).isEmpty()) {
+        if (find(requester, folder).isEmpty()) {
             attempts.rememberFolderDelete(requester, folder, idempotencyKey);
         } else {
             values.delete(requester, folder, WriteOptions.NONE.withIdempotencyKey(idempotencyKey));

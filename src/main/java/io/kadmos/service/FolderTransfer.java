@@ -161,7 +161,7 @@ final class FolderTransfer {
         Version proven = earlier != null && mode == Mode.CONTINUE
                 ? ofDestination.state().orElseThrow().provenSince(earlier)
                 : null;
-        // Version 0.4.0 resumes a move by deleting what is older than the marker, so the marker must not pass a file.
+        // Files that have arrived must stay newer than the marker, or they would look replaceable.
         if (earlier != null && walk.find(destination, entry -> entry.version().compareTo(earlier) > 0).isPresent()) {
             return proven;
         }

@@ -120,7 +120,7 @@ public final class LockService {
      * @throws Problem if the replicas cannot be asked
      */
     public boolean mayBeRetry(Requester requester, Key key, WriteOptions options) {
-        WriteOutcome earlier = store
+        WriteOutcome earlier = store.idempotency()
                 .earlierOutcome(
                         new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.LOCK, options,
                                 new ClientWrite.Delete()));
@@ -166,12 +166,12 @@ public final class LockService {
         }
         ClientWrite delete = new ClientWrite(requester.whileAllowed(isForced ? Action.DELETE : Action.UPDATE, key), key,
                 ClientWrite.Kind.UNLOCK, options, new ClientWrite.Delete());
-        WriteOutcome outcome = store.earlierUnchanged(delete);
+        WriteOutcome outcome = store.idempotency().earlierUnchanged(delete);
         if (outcome == null) {
             outcome = releases.run(requester, key, options.conditions(), found -> {
                 WriteOutcome earlier = found.isPresent() && isReleasable(delete, claim, found.get())
                         ? null
-                        : store.earlierOutcome(delete);
+                        : store.idempotency().earlierOutcome(delete);
                 if (earlier != null) {
                     return _ -> earlier;
                 }
@@ -212,7 +212,7 @@ public final class LockService {
         }
         if (found.isEmpty()) {
             return _ -> {
-                store.rememberUnchanged(delete);
+                store.idempotency().rememberUnchanged(delete);
                 return new Refused(new Absent());
             };
         }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.node.NodeStatus.Peer;
@@ -16,20 +17,22 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.dht.status.SlotActivity;
 
 /**
  * Whether a node can stop without costing any slot its majority; the JSON of {@code GET /cluster/stop-check}. A slot
- * that has no majority even with the node is not at risk, so the check never blocks the repair of a cluster that is
- * down.
+ * that has lacked a majority for minutes even with the node is not at risk, so the check does not block the repair of a
+ * cluster that is down.
  *
- * @param slotsAtRisk the number of slots that have a majority with the node, and none without it
+ * @param slotsAtRisk the number of slots that have or recently had a majority with the node, and have none without it
  * @param waitingHelps whether some of those slots can spare the node later, because they have or are about to get
  *     three replicas, or need it only during a state transfer
  * @param waitingFor the sorted names of the other replicas of those slots that are down or about to stop
+ * @param duplicateNodes the processes that have recently used the name of a running member
  */
 public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean waitingHelps, List<String> waitingFor,
-        String detail) {
+        List<DuplicateNode> duplicateNodes, String detail) {
 
     private static final int MIN_REPLICAS_TO_SPARE_ONE = 3;
 
@@ -37,37 +40,27 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
      * Evaluates the stop of {@code target}.
      *
      * @param staying whether a node certainly remains available. Only those nodes count after the stop, whereas every
-     *     node that may be serving counts before it, so that any doubt makes the stop unsafe
+     *     replica that is not lost counts before it, so that any doubt makes the stop unsafe
      */
     public static StopCheck of(Peer target, List<Peer> nodes, List<SlotActivity> slots,
             int replicationFactor, Predicate<Peer> staying) {
         Map<Id, String> names = new HashMap<>();
-        Set<Member> before = new HashSet<>();
         Set<Member> after = new HashSet<>();
         for (Peer node : nodes) {
             names.put(node.id(), node.name());
-            if (node.state().serves()) {
-                before.add(member(node));
-            }
             if (node.state().serves() && staying.test(node) && !node.id().equals(target.id())) {
                 after.add(member(node));
             }
         }
-        if (target.state() == NodeState.SUSPECT) { // it may be this node that is cut off
-            before.add(member(target));
-        }
-        Stop stop = new Stop(member(target), before, after);
         int atRisk = 0;
         boolean waitingHelps = false;
         SortedSet<String> absent = new TreeSet<>();
         for (SlotActivity slot : slots) {
+            Stop stop = new Stop(target, slot, after);
             Configuration current = slot.transition().current();
-            boolean losesMajority = stop.leavesTooFew(current.members(), current.quorum());
-            List<Member> needed = new ArrayList<>();
-            if (losesMajority || stop.leavesTooFew(activeMembers(slot), current.quorum())) {
-                needed.addAll(current.members());
-            }
-            needed.addAll(stop.neededSources(slot));
+            boolean losesMajority = stop.losesMajority();
+            List<Member> needed = new ArrayList<>(losesMajority ? current.members() : List.of());
+            needed.addAll(stop.neededSources());
             if (!needed.isEmpty() || slot.isOutdated()) {
                 atRisk++;
                 waitingHelps |= !losesMajority || !Configuration.needsAll(current.members())
@@ -76,38 +69,65 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
                         .forEach(each -> absent.add(names.getOrDefault(each.node(), each.node().hex())));
             }
         }
-        return new StopCheck(target.name(), atRisk == 0, atRisk, waitingHelps, List.copyOf(absent),
+        return new StopCheck(target.name(), atRisk == 0, atRisk, waitingHelps, List.copyOf(absent), List.of(),
                 detail(target.name(), atRisk, waitingHelps, absent));
     }
 
-    /** The nodes that are available before and after the stop of a target. */
-    private record Stop(Member target, Set<Member> before, Set<Member> after) {
+    /** This check with the processes that use the name of a member. That member must not stop before they do. */
+    public StopCheck beside(List<DuplicateNode> duplicates) {
+        String addresses = duplicates.stream().filter(each -> each.name().equals(node)).map(DuplicateNode::address)
+                .collect(Collectors.joining(", "));
+        if (addresses.isEmpty()) {
+            return new StopCheck(node, safe, slotsAtRisk, waitingHelps, waitingFor, duplicates, detail);
+        }
+        return new StopCheck(node, false, slotsAtRisk, safe || waitingHelps, waitingFor, duplicates,
+                "another process, at " + addresses + ", has the name " + node + " and would take its place; stop that"
+                        + " process first" + (safe ? "" : "; in addition, " + detail));
+    }
 
-        /** Whether the target is one of the members, and enough of them are available only before the stop. */
-        boolean leavesTooFew(List<Member> members, int enough) {
-            return before.contains(target) && members.contains(target) && count(members, before) >= enough
-                    && count(members, after) < enough;
+    /** The stop of a target for one slot; {@code after} has the nodes that certainly remain available. */
+    private record Stop(Peer target, SlotActivity slot, Set<Member> after) {
+
+        /** Whether the slot may have a majority with the target, and is not known to have one without it. */
+        boolean losesMajority() {
+            Configuration current = slot.transition().current();
+            return isAmongEnough(current.members(), current.quorum())
+                    && countAfter(activeMembers(slot)) < current.quorum();
         }
 
         /**
          * The previous members of a slot if its state transfer cannot end without the target, or else none. A transfer
          * needs one active member, or enough of the previous ones (protocol.md T1, V4).
          */
-        List<Member> neededSources(SlotActivity slot) {
+        List<Member> neededSources() {
             Configuration current = slot.transition().current();
             Configuration previous = slot.transition().previous();
             List<Member> active = activeMembers(slot);
-            if (previous == null || count(current.members(), before) < current.quorum() || count(active, after) > 0) {
+            if (previous == null || countBefore(current.members()) < current.quorum() || countAfter(active) > 0) {
                 return List.of();
             }
             int enough = slot.transition().sourcesNeeded();
-            boolean isNeeded = leavesTooFew(previous.members(), enough)
-                    || (leavesTooFew(active, 1) && count(previous.members(), after) < enough);
-            return isNeeded ? previous.members() : List.of();
+            boolean isSource = isAmongEnough(previous.members(), enough) || isAmongEnough(active, 1);
+            return isSource && countAfter(previous.members()) < enough ? previous.members() : List.of();
         }
 
-        private static long count(List<Member> members, Set<Member> available) {
-            return members.stream().filter(available::contains).count();
+        /** Whether the target is one of the members, and enough of them may be available before the stop. */
+        private boolean isAmongEnough(List<Member> members, int enough) {
+            return members.contains(member(target)) && mayBeAvailable(member(target)) && countBefore(members) >= enough;
+        }
+
+        /** A suspect target counts, because it may be this node that is cut off. */
+        private boolean mayBeAvailable(Member member) {
+            return !slot.lost().contains(member)
+                    || (target.state() == NodeState.SUSPECT && member.equals(member(target)));
+        }
+
+        private long countBefore(List<Member> members) {
+            return members.stream().filter(this::mayBeAvailable).count();
+        }
+
+        private long countAfter(List<Member> members) {
+            return members.stream().filter(after::contains).count();
         }
     }
 
@@ -137,7 +157,7 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
             return risk + "they have fewer than three replicas";
         }
         return risk + (absent.isEmpty()
-                ? "they are still being copied to a new replica"
+                ? "a replica has not confirmed them, or they are still being copied to a new replica"
                 : "these replicas are down, stopping or not yet restored: " + String.join(", ", absent));
     }
 }

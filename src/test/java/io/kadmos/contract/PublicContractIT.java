@@ -15,7 +15,7 @@ import io.kadmos.http.RunningGateway;
 
 /**
  * Programs, dashboards and deployments rely on every name in {@code public-names.txt}. Removing or renaming one fails
- * this test, and no switch takes a name off the list. See "To add a public name" in developing.md.
+ * this test, and no switch takes a name off the list. See "Add a public name" in developing.md.
  */
 final class PublicContractIT {
 

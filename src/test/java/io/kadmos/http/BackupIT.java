@@ -71,7 +71,7 @@ final class BackupIT {
         try (RunningGateway other = RunningGateway.start("--kadmos.cluster.name=other")) {
             other.put("/kv/key/7", "replaced");
             Instant began = Instant.now();
-            HttpResponse<String> imported = other.send("POST", "/cluster/import", backup,
+            HttpResponse<String> imported = other.send("POST", "/cluster/import?existing=replace", backup,
                     "Content-Type: application/x-ndjson");
             Duration importTime = Duration.between(began, Instant.now());
             assertThat(imported.statusCode()).isEqualTo(200);
@@ -102,7 +102,7 @@ final class BackupIT {
         assertThat(export.headers().firstValue("Vary")).hasValue("Accept-Encoding");
         assertThat(new GZIPInputStream(new ByteArrayInputStream(export.body())).readAllBytes().length)
                 .isGreaterThan(1 << 20).isGreaterThan(10 * export.body().length);
-        HttpResponse<byte[]> imported = gateway.stream("POST", "/cluster/import", export.body(),
+        HttpResponse<byte[]> imported = gateway.stream("POST", "/cluster/import?existing=replace", export.body(),
                 "Content-Type: application/x-ndjson", "Content-Encoding: gzip");
         assertThat(new String(imported.body(), US_ASCII)).isEqualTo("{\"imported\":305,\"skipped\":0,\"failed\":0}");
         assertThat(imported.headers().firstValue("Content-Encoding")).isEmpty();
@@ -115,20 +115,20 @@ final class BackupIT {
 
     @Test
     void restoringTwiceRestoresTwiceUnlessItIsTheSameAttempt() {
-        gateway.send("POST", "/cluster/import", backup, "Idempotency-Key: restore-1");
+        gateway.send("POST", "/cluster/import?existing=replace", backup, "Idempotency-Key: restore-1");
         gateway.put("/kv/key/1", "newer");
-        gateway.send("POST", "/cluster/import", backup, "Idempotency-Key: restore-1");
+        gateway.send("POST", "/cluster/import?existing=replace", backup, "Idempotency-Key: restore-1");
         assertThat(gateway.get("/kv/key/1").body()).isEqualTo("newer");
         gateway.send("POST", "/cluster/import?existing=keep", backup);
         assertThat(gateway.get("/kv/key/1").body()).isEqualTo("newer");
-        gateway.send("POST", "/cluster/import", backup);
+        gateway.send("POST", "/cluster/import?existing=replace", backup);
         assertThat(gateway.get("/kv/key/1").body()).isEqualTo("value 1");
     }
 
     @Test
     void aBackupThatIsCutOffIsNoticed() {
         String half = backup.lines().limit(10).reduce("", (a, b) -> a + b + "\n");
-        HttpResponse<String> refused = gateway.send("POST", "/cluster/import", half);
+        HttpResponse<String> refused = gateway.send("POST", "/cluster/import?existing=replace", half);
         assertThat(refused.statusCode()).isEqualTo(400);
         assertThat(refused.body()).contains("\"type\":\"/problems/bad-request\"", "truncated after 9 keys",
                 "\"line\":11", "\"imported\":9");

@@ -106,7 +106,9 @@ final class BatchIT {
     void anIdempotencyKeyMeansTheSameInALineAndInAHeader() {
         String etag = gateway.put("/kv/paid", "1", "Idempotency-Key: bill-7").headers().firstValue("ETag")
                 .orElseThrow();
-        JsonNode retried = batch("{\"put\":\"paid\",\"text\":\"2\",\"idempotencyKey\":\"bill-7\"}").getFirst();
+        String line = "{\"put\":\"paid\",\"text\":\"%s\",\"idempotencyKey\":\"bill-7\"}";
+        assertThat(batch(line.formatted("2")).getFirst().get("status").asInt()).isEqualTo(422);
+        JsonNode retried = batch(line.formatted("1")).getFirst();
         assertThat('"' + retried.get("etag").asString() + '"').isEqualTo(etag);
         assertThat(gateway.get("/kv/paid").body()).isEqualTo("1");
     }
@@ -122,12 +124,37 @@ final class BatchIT {
     }
 
     @Test
-    void stopsAtTheOperationLimitAndReportsWhere() {
-        List<JsonNode> responses = batch("{\"get\":\"none\"}\n".repeat(1002));
-        assertThat(responses).hasSize(1001);
-        assertThat(responses.get(999).get("status").asInt()).isEqualTo(404);
-        assertThat(responses.get(1000).get("type").asString()).isEqualTo("/problems/batch-too-large");
-        assertThat(responses.get(1000).get("line").asInt()).isEqualTo(1001);
+    void refusesABatchWithTooManyOperationsAndAppliesNone() {
+        HttpResponse<String> reply = gateway.send("POST", "/kv/", puts("excess/", 1001), TYPE);
+        assertThat(reply.statusCode()).isEqualTo(413);
+        assertThat(reply.body()).contains("batch-too-large", "\"operations\":1000", "\"outcome\":\"not-applied\"");
+        assertThat(gateway.get("/kv/?prefix=excess/").body()).doesNotContain("excess/");
+        assertThat(batch(puts("most/", 1000))).hasSize(1000).allMatch(each -> each.get("status").asInt() == 201);
+    }
+
+    @Test
+    void refusesAForwardedBatchAtTheLimitWithoutWaitingForItsEnd() throws IOException {
+        try (Socket socket = connect("Transfer-Encoding: chunked\r\nX-Forwarded-Host: localhost")) {
+            sendChunk(socket, puts("forwarded/", 1500));
+            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                    .isEqualTo("HTTP/1.1 413");
+        }
+        assertThat(gateway.get("/kv/?prefix=forwarded/").body()).doesNotContain("forwarded/");
+    }
+
+    @Test
+    void failsTheTransferOfAStreamedBatchAtTheLimit() throws IOException {
+        try (Socket socket = connect("Connection: close\r\nTransfer-Encoding: chunked")) {
+            sendChunk(socket, "{\"get\":\"none\"}\n".repeat(1001));
+            String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertThat(reply.replaceAll("\r\n[0-9a-f]+\r\n", "")).contains("batch-too-large", "\"line\":1001");
+            assertThat(reply).doesNotEndWith("\r\n0\r\n\r\n");
+        }
+    }
+
+    private static String puts(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> "{\"put\":\"" + prefix + i + "\",\"text\":\"\"}\n")
+                .collect(Collectors.joining());
     }
 
     /** The node runs only part of a batch at a time, which leaves capacity for other requests. */
@@ -163,8 +190,25 @@ final class BatchIT {
             assertThat(responses).hasSizeLessThan(200);
             assertThat(responses.getLast().get("status").asInt()).isEqualTo(503);
             assertThat(responses.getLast().get("detail").asString()).contains("all later lines");
+            assertThat(gateway.send("POST", "/kv/", puts("a/", 1001), TYPE).statusCode()).isEqualTo(413);
         } finally {
             gateway.admission().release(taken);
+        }
+    }
+
+    /** The batch is larger than the memory that is left, so it fits only if its first values are freed meanwhile. */
+    @Test
+    void aLargeBatchStartsEarlyIfTheNodeIsShortOfMemory() {
+        int taken = 0;
+        while (gateway.admission().tryReserve(LARGE)) {
+            taken += LARGE;
+        }
+        gateway.admission().release(4 << 20);
+        try {
+            String lines = puts("tight/", 1000).replace("\"\"", "\"" + "x".repeat(8000) + "\"");
+            assertThat(batch(lines)).hasSize(1000).allMatch(each -> each.get("status").asInt() == 201);
+        } finally {
+            gateway.admission().release(taken - (4 << 20));
         }
     }
 
@@ -214,15 +258,16 @@ final class BatchIT {
         }
     }
 
-    /** nginx stops sending a request body as soon as the response begins. */
+    /** nginx stops sending a request body as soon as the response begins, and the rest may exceed a limit. */
     @Test
-    void respondsOnlyAfterABodyOfKnownLengthIsComplete() throws IOException, InterruptedException {
+    void startsOnlyAfterABodyOfKnownLengthIsComplete() throws IOException, InterruptedException {
         byte[] first = "{\"put\":\"held\",\"text\":\"1\"}\n{\"put\":\"held\",\"text\":\"2\"}\n"
                 .getBytes(StandardCharsets.US_ASCII);
         byte[] last = "{\"get\":\"held\"}\n".getBytes(StandardCharsets.US_ASCII);
         try (Socket socket = connect("Connection: close\r\nContent-Length: " + (first.length + last.length))) {
             socket.getOutputStream().write(first);
-            await().atMost(TIMEOUT).until(() -> gateway.get("/kv/held").body().equals("2"));
+            await().atMost(TIMEOUT).until(() -> gateway.admission().bytes() >= 2 * 1024); // both lines have been read
+            assertThat(gateway.get("/kv/held").statusCode()).isEqualTo(404);
             assertThat(socket.getInputStream().available()).isZero();
             socket.getOutputStream().write(last);
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))

@@ -66,15 +66,6 @@ final class EndpointsIT {
                     after.equals(before) ? "" : after.replaceAll("\"(etag|expiresAt)\":\"[^\"]*\"|lease=\\w+", "$1"));
         }
 
-        /** A lookup and a replication check take "ID" for a misspelled "id". */
-        String holder() {
-            return endpoint == HttpEndpoint.LOOKUP || endpoint == HttpEndpoint.REPLICATION ? "" : "ID=alice";
-        }
-
-        String guard() {
-            return "lockKey=lock&" + holder();
-        }
-
         private Effect exchange(String target) {
             if (method.equals("GET") && (query.equals("follow") || route.equals("/cluster/events"))) {
                 HttpResponse<Stream<String>> stream = node.lines(target);
@@ -86,9 +77,7 @@ final class EndpointsIT {
             String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/x-ndjson";
             HttpResponse<String> response = node.send(method, target, body, "Content-Type: " + type, "Depth: 0",
                     "Destination: " + route.replace("{key}", "copy"));
-            int status = endpoint == HttpEndpoint.BATCH_WRITE
-                    ? JsonMapper.shared().readTree(response.body()).required("status").asInt()
-                    : response.statusCode();
+            int status = response.statusCode();
             return new Effect(status, status == 400 ? response.body() : "", "");
         }
 
@@ -128,17 +117,15 @@ final class EndpointsIT {
             case KEY_STATUS, LOOKUP -> Stream.of("key=k");
             case DAMAGED -> Stream.of("from=4095");
             case DRAIN -> Stream.of("node=other"); // the node must stay
-            case CONFIRMED_RECOVERY -> Stream.of("confirm=" + NO_ID);
+            case RECOVERY -> Stream.of("", "confirm=" + NO_ID);
             default -> Stream.of("");
         };
     }
 
     private static String body(HttpEndpoint endpoint, String method, String query) {
         return switch (endpoint) {
-            case BATCH -> "{\"get\":\"k\"}";
-            case BATCH_WRITE -> "{\"delete\":\"k\"}";
-            case TRANSACTION -> "{\"then\":[{\"get\":\"k\"}]}";
-            case WRITING_TRANSACTION -> "{\"then\":[{\"delete\":\"k\"}]}";
+            case BATCH -> "{\"delete\":\"k\"}";
+            case TRANSACTION -> "{\"then\":[{\"delete\":\"k\"}]}";
             case IMPORT -> """
                     {"kadmos":1,"cluster":"c","clusterId":"","startedAt":"2026-01-01T00:00:00Z"}
                     {"key":"k","contentType":"text/plain","value":"Mg=="}
@@ -150,10 +137,9 @@ final class EndpointsIT {
     }
 
     /** A query in which the parameter asks for something. */
-    private static String asking(Sample sample, Parameter parameter) {
+    private static String asking(Parameter parameter) {
         return switch (parameter) {
-            case LOCK_KEY -> sample.guard();
-            case HOLDER_ID -> LOST_LOCK;
+            case LOCK_KEY -> LOST_LOCK;
             case LEASE, RENEW, UNLOCK -> parameter.text() + "=" + LEASE;
             case CONSISTENCY -> "consistency=local";
             default -> parameter.text() + "=1";
@@ -169,18 +155,19 @@ final class EndpointsIT {
             ParameterHandling treatment = sample.endpoint().treatment(parameter);
             String name = parameter.text();
             if (treatment == ParameterHandling.IGNORED) {
-                softly.assertThat(sample.send(asking(sample, parameter))).as("ignores " + name).isEqualTo(plain);
+                softly.assertThat(sample.send(asking(parameter))).as("ignores " + name).isEqualTo(plain);
             } else if (treatment == ParameterHandling.REFUSED && !selectsAnotherRow(sample, parameter)) {
-                Effect refused = sample.send(asking(sample, parameter));
+                Effect refused = sample.send(asking(parameter));
                 softly.assertThat(refused).as("refuses " + name).returns(400, Effect::status).returns("", Effect::keys);
                 if (!sample.method().equals("HEAD")) {
                     softly.assertThat(refused.refusal()).as("names " + name).contains(name);
                 }
             } else if (treatment == ParameterHandling.HONOURED && plain.status() != 405) {
                 // Only a handler that reads a parameter notices that it is repeated.
-                Effect repeated = sample.send(asking(sample, parameter) + "&" + asking(sample, parameter));
+                String query = parameter == Parameter.HOLDER_ID ? LOST_LOCK : asking(parameter);
+                Effect repeated = sample.send(query + "&" + query);
                 softly.assertThat(repeated.status()).as("reads " + name).isIn(400, 405);
-                softly.assertThat(repeated.refusal()).as("reads " + name).doesNotContain("is not supported");
+                softly.assertThat(repeated.refusal()).as("reads " + name).doesNotContain("name of a query parameter");
             }
         }
         softly.assertAll();
@@ -199,27 +186,27 @@ final class EndpointsIT {
     /** Does not rely on the table: whether a request is a write follows from what it does to the keys. */
     @ParameterizedTest
     @MethodSource("samples")
-    void noWriteDropsAGuardOrADryRunAndNothingHarmlessIsRefused(Sample sample) {
+    void noWriteDropsAGuardOrAnUnknownParameter(Sample sample) {
         Effect plain = sample.send("");
         boolean changesKeys = !plain.keys().isEmpty();
-        boolean changesNodes = List.of(HttpEndpoint.DRAIN, HttpEndpoint.CONFIRMED_RECOVERY, HttpEndpoint.CHANGE_TOKEN,
-                HttpEndpoint.APPLY_POLICIES, HttpEndpoint.RESET_POLICIES).contains(sample.endpoint());
-        for (String query : List.of(sample.guard(), "dryRun=true", "dry-run")) {
-            Effect effect = sample.send(query);
-            if (changesKeys || changesNodes) {
+        boolean changesNodes = List
+                .of(HttpEndpoint.DRAIN, HttpEndpoint.RECOVERY, HttpEndpoint.ADD_TOKEN, HttpEndpoint.REVOKE_TOKEN,
+                        HttpEndpoint.APPLY_POLICIES, HttpEndpoint.RESET_POLICIES)
+                .contains(sample.endpoint());
+        if (changesKeys || changesNodes) {
+            for (String query : List.of(LOST_LOCK, "lockkey=lock&ID=alice", "ifMatch=a", "dryRun=true")) {
+                Effect effect = sample.send(query);
                 assertThat(effect).as(query).isNotEqualTo(plain).returns("", Effect::keys);
                 assertThat(effect.status()).as(query).isIn(400, 412);
-            } else {
-                assertThat(effect).as(query).isEqualTo(plain);
             }
         }
-        for (String query : sample.endpoint() == HttpEndpoint.PLAIN_POST
-                ? List.of("lockKey=lock", "ID=alice")
-                : List.of("lockKey=lock", sample.holder(), "dryRun=false", "consistency=linearizable", "_=1")) {
+        for (String query : List.of("consistency=linearizable", "_=1")) {
             assertThat(sample.send(query)).as(query).isEqualTo(plain);
         }
         if (sample.endpoint().treatment(Parameter.LOCK_KEY) == ParameterHandling.HONOURED) {
-            assertThat(sample.send("lockKey=lock&ID=bob")).as("with the lock").isEqualTo(plain);
+            for (String ofTerraform : List.of("lockKey=lock&ID=bob", "lockKey=lock", "ID=alice")) {
+                assertThat(sample.send(ofTerraform)).as(ofTerraform).isEqualTo(plain);
+            }
         }
     }
 

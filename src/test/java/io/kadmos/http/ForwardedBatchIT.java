@@ -25,10 +25,11 @@ final class ForwardedBatchIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "native", "framework"})
-    void holdsTheResultsUntilTheBodyHasEndedOnlyWithAForwardedHost(String strategy) throws IOException {
+    void holdsTheOperationsUntilTheBodyHasEndedOnlyWithAForwardedHost(String strategy) throws IOException {
         try (RunningGateway gateway = RunningGateway.start("--server.forward-headers-strategy=" + strategy)) {
             try (Socket traefik = beginBatch(gateway, "held/", "X-Forwarded-Host: localhost\r\n")) {
-                await().atMost(TIMEOUT).until(() -> gateway.get("/kv/held/" + LINES).statusCode() == 200);
+                await().atMost(TIMEOUT).until(() -> gateway.admission().bytes() >= LINES * 1024); // all have been read
+                assertThat(gateway.get("/kv/held/1").statusCode()).isEqualTo(404);
                 assertThat(traefik.getInputStream().available()).isZero();
                 traefik.getOutputStream().write("0\r\n\r\n".getBytes(US_ASCII));
                 String results = new String(traefik.getInputStream().readAllBytes(), US_ASCII)

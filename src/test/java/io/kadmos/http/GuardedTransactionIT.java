@@ -64,7 +64,7 @@ final class GuardedTransactionIT {
                 .contains("\"if\"");
         json(run("{'then':[{'put':'untouched','text':'1'}]}", header), 400);
 
-        json(run("{'then':[{'get':'untouched'}]}", header), 200);
+        assertThat(node.get("/kv/untouched", header).statusCode()).isEqualTo(404);
         assertThat(node.send("POST", "/kv/in-header?unlock=" + lease, "", header).statusCode()).isEqualTo(200);
     }
 

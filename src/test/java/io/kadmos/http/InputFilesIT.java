@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -45,7 +46,8 @@ final class InputFilesIT {
         String json = "application/json";
         return Stream.of(
                 new Input("POST", "/kv/", LINES, "{\"put\":\"a\",\"text\":\"" + TEXT + "\"}\n{\"get\":\"a\"}\n", TEXT),
-                new Input("POST", "/cluster/import", LINES, backup(TEXT, "a/b", ""), "{\"imported\":1,"),
+                new Input("POST", "/cluster/import?existing=replace", LINES, backup(TEXT, "a/b", ""),
+                        "{\"imported\":1,"),
                 new Input("PATCH", "/kv/json", "application/merge-patch+json", "{\"a\":\"" + TEXT + "\"\n}\n", "\"é"),
                 new Input("POST", "/cluster/recover", json, "{\"note\":\"" + TEXT + "\",\n\"lost\":[]}\n", "\"preview"),
                 new Input("POST", "/cluster/damaged?confirm=" + clusterId, json,
@@ -65,15 +67,40 @@ final class InputFilesIT {
 
     @ParameterizedTest
     @MethodSource("inputs")
-    void readsCrlfByteOrderMarksUtf16AndBlankLines(Input input) {
+    void readsCrlfByteOrderMarksAndBlankLines(Input input) {
         String windows = input.body().replace("\n", "\r\n");
         String spaced = "\n" + input.body().replace("\n", "\n\n" + " \t".repeat(20) + "\n");
-        for (byte[] body : List.of(windows.getBytes(UTF_8), spaced.getBytes(UTF_8), ("\uFEFF" + spaced).getBytes(UTF_8),
-                ("\uFEFF" + windows).getBytes(UTF_16LE), ("\uFEFF" + spaced).getBytes(UTF_16BE),
-                windows.getBytes(UTF_16LE), windows.getBytes(UTF_16BE))) {
-            assertThat(input.send(body)).as(HexFormat.of().formatHex(body, 0, 6)).doesNotContain("/problems/")
-                    .contains(input.result().equals(TEXT) ? "\"text\":\"é" : input.result());
+        for (byte[] body : List.of(windows.getBytes(UTF_8), spaced.getBytes(UTF_8),
+                ("\uFEFF" + spaced).getBytes(UTF_8))) {
+            assertUnderstood(input, body);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("inputs")
+    void readsUtf16OnlyInAWholeBodyWithAByteOrderMark(Input input) {
+        for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+            byte[] marked = ("\uFEFF" + input.body()).getBytes(charset);
+            if (input.type().equals(LINES)) {
+                assertThat(input.send(marked)).contains("must be UTF-8");
+            } else {
+                assertUnderstood(input, marked);
+            }
+            assertThat(input.send(input.body().getBytes(charset))).contains("must be UTF-8");
+        }
+    }
+
+    @Test
+    void aBatchInUtf16FailsAsAWholeButTypographicQuotesOnlyInTheirLine() {
+        String lines = "{“put”:\"a\"}\n{\"put\":\"quoted\",\"text\":\"b\"}\n";
+        String utf16 = new String(lines.getBytes(UTF_16LE), ISO_8859_1);
+        assertThat(gateway.send("POST", "/kv/", utf16, "Content-Type: " + LINES).statusCode()).isEqualTo(400);
+        assertThat(batch(lines)).contains("\"status\":400", "\"status\":201");
+    }
+
+    private static void assertUnderstood(Input input, byte[] body) {
+        assertThat(input.send(body)).as(HexFormat.of().formatHex(body, 0, 6)).doesNotContain("/problems/")
+                .contains(input.result().equals(TEXT) ? "\"text\":\"é" : input.result());
     }
 
     @ParameterizedTest
@@ -87,7 +114,7 @@ final class InputFilesIT {
             gzip.write(input.body().getBytes(UTF_8));
         }
         assertThat(input.send(compressed.toByteArray())).contains("/problems/bad-request",
-                input.target().equals("/cluster/import") ? "Content-Encoding: gzip" : "gzip");
+                input.target().startsWith("/cluster/import") ? "Content-Encoding: gzip" : "gzip");
     }
 
     @Test
@@ -148,6 +175,6 @@ final class InputFilesIT {
     }
 
     private static String restore(String backup) {
-        return gateway.send("POST", "/cluster/import", backup).body();
+        return gateway.send("POST", "/cluster/import?existing=replace", backup).body();
     }
 }

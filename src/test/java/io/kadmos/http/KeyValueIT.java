@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -167,6 +168,10 @@ final class KeyValueIT {
         assertThat(gateway.get("/kv/conditional", "If-Modified-Since: " + long850).statusCode()).isEqualTo(304);
         assertThat(gateway.get("/kv/conditional", "If-Unmodified-Since: Sun Nov  6 08:49:37 1994").statusCode())
                 .isEqualTo(412);
+        for (String elsewhere : List.of("Fri Jan  1 00:00:00 2100 +0100", "Fri, 01 Jan 2100 00:00:00 CST",
+                laterDate + ", " + laterDate)) {
+            assertThat(gateway.get("/kv/conditional", "If-Modified-Since: " + elsewhere).statusCode()).isEqualTo(200);
+        }
         HttpResponse<String> late = gateway.get("/kv/conditional", "If-Match: " + tag,
                 "If-Unmodified-Since: Sun, 06 Nov 1994 08:49:37 GMT");
         assertThat(late.statusCode()).isEqualTo(200);
@@ -288,7 +293,7 @@ final class KeyValueIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"GET,/kv/policed,200", "HEAD,/kv/policed,200", "PUT,/kv/policed,204", "GET,/kv/policed?ttl=1&ttl=2,400",
+    @CsvSource({"GET,/kv/policed,200", "HEAD,/kv/policed,200", "PUT,/kv/policed,204", "GET,/kv/policed?add=1,400",
             "DELETE,/kv/policed-absent,204", "GET,/kv/policed-absent,404", "POST,/kv/policed?add=1,409",
             "GET,/kv/%zz,400",
             "GET,/kv/../a,400", "GET,/kv,400"})

@@ -129,12 +129,6 @@ final class LargeValueIT {
     }
 
     @Test
-    void theLimitOfAnUpgradedClusterSaysHowToRaiseIt() {
-        assertThat(new ValueLimit(ValueLimit.MAX_BYTES, _ -> false).exceeded())
-                .hasMessageContainingAll("1048576 bytes", "kadmos.limits.max-value-bytes=1GB on every node");
-    }
-
-    @Test
     void aFailedUploadLeavesTheOldValue() throws IOException {
         gateway.put("/kv/kept", "old");
         assertThat(gateway.put("/kv/kept", VALUE, "Content-MD5: " + "0".repeat(32)).body()).contains("does not match");

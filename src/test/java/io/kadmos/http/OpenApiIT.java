@@ -3,7 +3,6 @@ package io.kadmos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +56,9 @@ final class OpenApiIT {
             new Call("put", KEY, "/kv/a", "two", 204),
             new Call("put", KEY, "/kv/a?ttl=never", "two", 400),
             new Call("put", KEY, "/kv/a", "two", 412).with("If-None-Match: *"),
+            new Call("put", KEY, "/kv/keyed", "one", 201).with("Idempotency-Key: a"),
+            new Call("put", KEY, "/kv/keyed", "two", 422).with("Idempotency-Key: a"),
+            new Call("post", KEY, "/kv/keyed", "two", 422).with("Idempotency-Key: a"),
             new Call("put", KEY, "/kv/big", "x".repeat((1 << 20) + 1), 413),
             new Call("post", KEY, "/kv/n?add=2", NO_BODY, 200),
             new Call("post", KEY, "/kv/log?append", "one", 201),
@@ -155,7 +157,7 @@ final class OpenApiIT {
     /** Headers that depend on the value or on a parameter. */
     private static final Set<String> SOMETIMES = Set.of("Idempotent-Replayed", "Kadmos-Initial", "Content-Encoding",
             "Kadmos-Content-Encoding", "Kadmos-Expires-At", "Kadmos-Lease", "Kadmos-History", "Kadmos-Consistency",
-            "Kadmos-Heartbeat");
+            "Kadmos-Heartbeat", "Kadmos-History-Limits");
 
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
@@ -206,6 +208,7 @@ final class OpenApiIT {
         askOneThatIsAskedTooOften();
         askOneWithoutItsCluster();
         askOneWithAFullDisk(directory.resolve("data"));
+        askOneThatLosesConfirmations();
         askOneWithPolicies(directory);
         askOneWithAnIssuer(directory);
 
@@ -215,18 +218,20 @@ final class OpenApiIT {
                 .toList());
     }
 
-    private void askOneThatWorks() {
+    private void askOneThatWorks() throws IOException {
         try (RunningGateway gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=1MB")) {
-            assertThat(gateway.get("/v3/api-docs").body()).isEqualTo(read());
+            assertThat(gateway.get("/v3/api-docs").body())
+                    .isEqualTo(new ClassPathResource("openapi.json").getContentAsString(StandardCharsets.UTF_8));
             assertThat(OpenApiDocument.ROOT.get("openapi").asString()).startsWith("3.1");
             Set<String> described = new TreeSet<>(OpenApiDocument.ROOT.get("paths").propertyNames());
             described.removeAll(Set.of(KEY, KEYS)); // served by a servlet, not a controller
             assertThat(described).isEqualTo(new TreeSet<>(gateway.mappedPaths()));
-
             CALLS.forEach(call -> happens(call, gateway));
             operationsWith(400).stream().filter(each -> each.path().startsWith("/cluster"))
                     .forEach(each -> happens(Call.of(each, 400).with("If-Match: ?"), gateway));
-            happens(Call.post("/cluster/import", "", gateway.get("/cluster/export").body(), 200), gateway);
+            String backup = gateway.get("/cluster/export").body();
+            happens(Call.post("/cluster/import", "", backup, 200), gateway);
+            happens(Call.post("/cluster/import", "", backup.replace("\"text/", "\"other/"), 409), gateway);
             String confirm = "?confirm=" + clusterId(gateway);
             happens(Call.post("/cluster/damaged", confirm, "{\"keys\":[\"a\"]}", 200), gateway);
             happens(giveUp(NO_ID, confirm, 404), gateway);
@@ -326,6 +331,18 @@ final class OpenApiIT {
         }
     }
 
+    private void askOneThatLosesConfirmations() {
+        UnconfirmedWrites writes = new UnconfirmedWrites();
+        try (RunningGateway gateway = writes.start()) {
+            for (Operation operation : operationsWith(520)) {
+                gateway.put("/kv/a", "1");
+                writes.loseNextConfirmation();
+                Call call = Call.of(operation, 520);
+                happens(operation.path().equals(KEY) ? call.with("If-Match: *") : call, gateway);
+            }
+        }
+    }
+
     private void askOneWithPolicies(Path directory) throws IOException {
         Path policies = Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: once/, write-once: true}, {prefix: cache/, cache-size: 1GB}]");
@@ -391,13 +408,5 @@ final class OpenApiIT {
     /** Reads one event or a problem document, because an event stream never ends. */
     private static String firstParagraph(Stream<String> lines) {
         return lines.takeWhile(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
-    }
-
-    private static String read() {
-        try {
-            return new ClassPathResource("openapi.json").getContentAsString(StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -24,8 +24,9 @@ final class ParametersIT {
     private static final String LONG_AGO = "Sun, 06 Nov 1994 08:49:37 GMT";
     private static final List<String> PARAMETERS = List.of("ttl=1h", "initialTtl=1h", "add=1", "append", "touch",
             "wait=1ms", "follow", "values", "since=1-0000000000000001", "prefix=a", "after=a", "delimiter=/",
-            "limit=1", "existing=keep", "partial", "confirm=" + NO_ID);
-    private static final String HARMLESS = "_=123&consistency=linearizable&utm_source=x&ts=1&rtl=1&mode=a&lastEventId=";
+            "limit=1", "existing=keep", "partial", "confirm=" + NO_ID, "ifMatch=a", "If-None-Match=*", "expires=60",
+            "lockkey=a&ID=b", "cas=0", "utm_source=x");
+    private static final String HARMLESS = "_=123&consistency=linearizable";
 
     private static RunningGateway gateway;
 
@@ -46,9 +47,12 @@ final class ParametersIT {
         }
     }
 
-    static Stream<Route> routesOfOneKey() {
-        return Stream.of(new Route("GET", "/kv/k", "wait follow ttl"), new Route("HEAD", "/kv/k", "wait follow ttl"),
-                new Route("PUT", "/kv/k", "ttl"), new Route("DELETE", "/kv/k", ""),
+    static Stream<Route> readsOfOneKey() {
+        return Stream.of(new Route("GET", "/kv/k", ""), new Route("HEAD", "/kv/k", ""));
+    }
+
+    static Stream<Route> writesOfOneKey() {
+        return Stream.of(new Route("PUT", "/kv/k", "ttl"), new Route("DELETE", "/kv/k", ""),
                 new Route("POST", "/kv/k?add=1", "ttl initialTtl"),
                 new Route("POST", "/kv/k?append", "ttl initialTtl"), new Route("POST", "/kv/k?touch&ttl=2h", ""),
                 new Route("PATCH", "/kv/k", "ttl", "application/merge-patch+json", "2"));
@@ -79,7 +83,7 @@ final class ParametersIT {
     }
 
     @ParameterizedTest
-    @MethodSource({"routesOfOneKey", "otherRoutes"})
+    @MethodSource({"readsOfOneKey", "writesOfOneKey", "otherRoutes"})
     void ignoresHarmlessParameters(Route route) {
         gateway.put("/kv/k", "1");
         HttpResponse<String> response = route.send(HARMLESS);
@@ -87,8 +91,8 @@ final class ParametersIT {
     }
 
     @ParameterizedTest
-    @MethodSource({"routesOfOneKey", "otherRoutes"})
-    void rejectsParametersOfOtherOperations(Route route) {
+    @MethodSource({"writesOfOneKey", "otherRoutes"})
+    void rejectsEveryParameterThatItDoesNotAccept(Route route) {
         String etag = header(gateway.put("/kv/k", "1"), "ETag");
         SoftAssertions.assertSoftly(softly -> PARAMETERS.stream()
                 .filter(each -> !List.of(route.accepted().split(" ")).contains(each.split("=", 2)[0]))
@@ -97,7 +101,7 @@ final class ParametersIT {
     }
 
     @ParameterizedTest
-    @MethodSource("routesOfOneKey")
+    @MethodSource({"readsOfOneKey", "writesOfOneKey"})
     void evaluatesConditionsOnAKey(Route route) {
         boolean isRead = List.of("GET", "HEAD").contains(route.method());
         HttpResponse<String> put = gateway.put("/kv/k", "1");
@@ -128,19 +132,21 @@ final class ParametersIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"PUT, /kv/k?tll=1s, ttl", "PUT, /kv/k?ttl_seconds=1, ttl", "GET, /kv/k?wiat=1s, wait",
-            "GET, /kv/k?folow, follow", "GET, /kv/?Prefix=a, prefix", "POST, /kv/k?add=1&initial-ttl=1s, initialTtl",
+    @CsvSource({"PUT, /kv/k?tll=1s, ttl", "PUT, /kv/k?ttl_seconds=1, ttl", "PUT, /kv/k?ifMatch=a, If-Match",
+            "DELETE, /kv/k?lockkey=a&ID=b, lockKey", "GET, /kv/k?lockkey=a, lockKey", "POST, /kv/k?apend, ?append",
+            "GET, /kv/?Prefix=a, prefix", "POST, /kv/k?add=1&initial-ttl=1s, initialTtl",
             "POST, /cluster/import?exist=keep, existing", "POST, /cluster/recover?confrim=a, confirm"})
     void namesTheParameterThatWasMeant(String method, String target, String meant) {
         HttpResponse<String> response = gateway.send(method, target, "");
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(response.body()).contains("did you mean \\\"" + meant + "\\\"");
+        assertThat(response.body()).contains(meant);
     }
 
     @ParameterizedTest
-    @CsvSource({"POST, /kv/k?_=1, 400", "POST, /cluster/drain?node=other, 400", "GET, /cluster/export?key=k, 400",
+    @CsvSource({"PUT, /dav/k?cas=0, 400", "GET, /kv/absent?utm_source=x&id=7, 404",
+            "GET, /dav/absent?v=2, 404", "POST, /cluster/drain?node=other, 400", "GET, /cluster/export?key=k, 400",
             "GET, /kv/?consistency=local, 400", "PUT, /kv/k?consistency=strong, 400",
-            "DELETE, /kv/k?consistency=local&id=7&key=a, 204", "GET, /kv/absent?ttl=30s, 404",
+            "DELETE, /kv/k?consistency=local, 204", "GET, /kv/absent?ttl=30s, 404",
             "GET, /kv/k?follow&since=1-0000000000000001, 410", "GET, /nowhere, 404"})
     void handlesSpecialCases(String method, String target, int status) {
         HttpResponse<String> response = gateway.send(method, target, "");

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +41,7 @@ final class PolicyIT {
               - {prefix: small/, quota: 10KB}
               - {prefix: large/, quota: 3MB}
               - {prefix: busy/, quota: 100KB}
+              - {prefix: repeated/, quota: 3MB}
               - {prefix: tofu/, history: {prefix: history/tofu/, keep: 90d}}
               - {prefix: states/, history: {prefix: history/states/, keep: 90d, max-size: 20KB}}
               - {prefix: locks/, quota: 10KB}
@@ -119,6 +121,28 @@ final class PolicyIT {
         assertThat(node.stream("PUT", "/kv/large/a", new byte[LARGE]).statusCode()).isEqualTo(201);
         assertThat(node.stream("PUT", "/kv/large/b", new byte[1_100_000]).statusCode()).isEqualTo(507);
         assertThat(node.stream("PUT", "/kv/large/a", new byte[LARGE]).statusCode()).isEqualTo(204);
+    }
+
+    @Test
+    void aRepeatedPutReportsItsSuccessWhenItWouldNoLongerFit() {
+        List<Supplier<HttpResponse<?>>> puts = List.of(
+                () -> node.put("/kv/repeated/small", "a".repeat(500_000), "Idempotency-Key: 1"),
+                () -> node.put("/kv/repeated/large", "a".repeat(LARGE), "Idempotency-Key: 2"),
+                () -> node.stream("PUT", "/kv/repeated/streamed", new byte[LARGE], "Idempotency-Key: 3"));
+        for (var put : puts) {
+            HttpResponse<?> first = put.get();
+            assertThat(first.statusCode()).isEqualTo(201);
+            String path = first.uri().getPath();
+            node.send("DELETE", path, "");
+            assertThat(node.put("/kv/repeated/other", "a".repeat(3_000_000)).statusCode()).isEqualTo(201);
+
+            HttpResponse<?> repeated = put.get();
+            assertThat(repeated.statusCode()).as(path).isEqualTo(201);
+            assertThat(header(repeated, "ETag")).isEqualTo(header(first, "ETag"));
+            assertThat(node.get(path).statusCode()).isEqualTo(404);
+            assertThat(node.put(path, "a".repeat(500_000), "Idempotency-Key: new").statusCode()).isEqualTo(507);
+            node.send("DELETE", "/kv/repeated/other", "");
+        }
     }
 
     @Test
@@ -203,7 +227,8 @@ final class PolicyIT {
         node.put("/kv/typed", "1", "Content-Type: text/plain ;kadmos-lock=1");
         String backup = node.get("/cluster/export?prefix=typed").body();
         assertThat(backup).contains("\"text/plain\"");
-        assertThat(node.send("POST", "/cluster/import", backup.replace("text/plain", "text/plain ")).statusCode())
+        assertThat(node.send("POST", "/cluster/import?existing=replace", backup.replace("text/plain", "text/plain "))
+                .statusCode())
                 .isEqualTo(200);
     }
 
@@ -260,7 +285,8 @@ final class PolicyIT {
     @Test
     void aMistakeIsReportedAndLeavesTheLastValidPoliciesInForce() throws IOException {
         Files.writeString(file, "policies:\n  - {prefix: a/, qouta: 1MB}\n");
-        await().atMost(TIMEOUT).until(() -> node.get("/cluster/usage").body().contains("line 2: unknown member"));
+        await().atMost(TIMEOUT).until(() -> node.get("/cluster/usage").body()
+                .contains("line 2: a policy has an unknown member"));
         assertThat(node.management("/actuator/prometheus").body()).contains("kadmos_policies_file_invalid 1");
         assertThat(node.send("LOCK", "/kv/releases/lock", "me").statusCode()).isEqualTo(409);
         Files.writeString(file, POLICIES);
@@ -288,7 +314,7 @@ final class PolicyIT {
         return node.send("POST", "/kv/", lines, "Content-Type: application/x-ndjson");
     }
 
-    private static String header(HttpResponse<String> response, String name) {
+    private static String header(HttpResponse<?> response, String name) {
         return response.headers().firstValue(name).orElse("");
     }
 }

@@ -84,7 +84,7 @@ public final class RunningGateway implements AutoCloseable {
         Stream.concat(Stream.of("--server.port=0", "--management.server.port=0",
                 "--kadmos.peer.port=" + FreePorts.draw(), "--kadmos.peer.bind-host=127.0.0.1",
                 "--kadmos.storage.engine=memory", "--kadmos.node.name=alone", "--kadmos.node.stop-delay=0s",
-                "--kadmos.http.request-deadline=20s"),
+                "--kadmos.http.request-deadline=20s", "--kadmos.http.auth.mode=none"),
                 Stream.of(settings))
                 .forEach(each -> arguments.put(each.substring(0, each.indexOf('=')), each));
         return new RunningGateway(new SpringApplicationBuilder(Kadmos.class).initializers(beans)

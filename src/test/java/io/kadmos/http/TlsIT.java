@@ -45,6 +45,7 @@ final class TlsIT {
         secret = new MountedSecret(directory.resolve("tls"));
         mount(authority.sign("first"));
         gateway = RunningGateway.start("--server.ssl.bundle=web", "--server.ssl.client-auth=need",
+                "--kadmos.http.auth.mode=auto", "--server.forward-headers-strategy=native",
                 "--spring.ssl.bundle.pem.web.keystore.certificate=file:" + secret.file("tls.crt"),
                 "--spring.ssl.bundle.pem.web.keystore.private-key=file:" + secret.file("tls.key"),
                 "--spring.ssl.bundle.pem.web.truststore.certificate=file:" + secret.file("ca.crt"),
@@ -62,6 +63,15 @@ final class TlsIT {
         HttpResponse<String> reply = get(authority.client(authority.sign("client")));
         assertThat(reply.statusCode()).isEqualTo(404);
         assertThat(reply.body()).contains("/problems/not-found");
+    }
+
+    @Test
+    void servesOtherMachinesWithoutAModeBecauseItRequiresCertificates() throws Exception {
+        try (HttpClient client = HttpClient.newBuilder().sslContext(authority.client(authority.sign("remote")))
+                .build()) {
+            assertThat(client.send(request("/cluster").header("X-Forwarded-For", "192.0.2.1").build(),
+                    BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+        }
     }
 
     @Test

@@ -207,14 +207,13 @@ final class TransactionIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"lockKey=lock&ID=alice, list \\\"if\\\"", "dryRun=true, dry run", "dry_run, dry run",
-            "unlock=0123456789abcdef, lease"})
-    void rejectsAParameterThatItWouldDropOnlyIfItHasAWrite(String query, String advice) {
+    @CsvSource({"lockKey=lock&ID=alice, list \\\"if\\\"", "dryRun=true, dryRun", "unlock=0123456789abcdef, lease"})
+    void rejectsAParameterThatItWouldDrop(String query, String advice) {
         HttpResponse<String> refused = node.send("POST", "/txn?" + query, operations("guarded/", "put a"), ADMIN);
 
         assertThat(refused.statusCode()).isEqualTo(400);
         assertThat(refused.body()).contains(advice, "not-applied");
-        assertThat(json(node.send("POST", "/txn?" + query, operations("guarded/", "get a"), ADMIN), 200)
+        assertThat(json(node.send("POST", "/txn", operations("guarded/", "get a"), ADMIN), 200)
                 .at("/results/0/status").asInt()).isEqualTo(404);
     }
 

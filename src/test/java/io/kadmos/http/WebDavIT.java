@@ -106,7 +106,7 @@ final class WebDavIT {
         String marker = node.get("/kv/" + to, ALL).headers().firstValue("ETag").orElseThrow();
         assertThat(status("MOVE", "/dav/" + from, "Destination: /dav/" + to)).isEqualTo(507);
         assertThat(node.get("/kv/" + to, ALL).headers().firstValue("ETag"))
-                .as("version 0.4.0 deletes the files that are older than the marker").contains(marker);
+                .as("the files that have arrived are newer than the marker").contains(marker);
         assertThat(status("COPY", "/dav/" + to, "Destination: /dav/" + from)).isEqualTo(409);
 
         PolicyEnforcer enforcer = node.bean(PolicyEnforcer.class);
@@ -114,8 +114,8 @@ final class WebDavIT {
         enforcer.replace(Policies.NONE, 0);
         if (remedy.equals("restore")) {
             String backup = node.get("/cluster/export?prefix=" + to, ALL).body();
-            assertThat(node.send("POST", "/cluster/import", backup, ALL).statusCode()).isEqualTo(200);
-            node.send("POST", "/cluster/import", backup.lines().filter(line -> !line.contains("/s/"))
+            assertThat(node.send("POST", "/cluster/import?existing=replace", backup, ALL).statusCode()).isEqualTo(200);
+            node.send("POST", "/cluster/import?existing=replace", backup.lines().filter(line -> !line.contains("/s/"))
                     .map(line -> line.startsWith("{\"keys\"") ? "{\"keys\":1}" : line)
                     .collect(Collectors.joining("\n")), ALL);
         }
@@ -201,7 +201,7 @@ final class WebDavIT {
         String backup = node.get("/cluster/export?prefix=dated", ALL).body();
         status("POST", "/kv/dated2?add=1");
         assertThat(node.send("PROPFIND", "/dav/dated2", "", ALL).body()).doesNotContain("Jan 1970");
-        node.send("POST", "/cluster/import", backup, ALL);
+        node.send("POST", "/cluster/import?existing=replace", backup, ALL);
         assertThat(node.send("PROPFIND", "/dav/dated2", "", ALL).body()).contains("02 Jan 1970", ">a/b<");
         assertThat(status("GET", "/kv/dated2", "If-Modified-Since: Sun, 06 Nov 1994 08:49:37 GMT")).isEqualTo(200);
     }

@@ -23,16 +23,14 @@ final class HistoryRules {
                         .anyMatch(each -> file.of(each.getKey()).type() == Mode.HISTORY
                                 && change.key().endsWith(each.getValue().version())
                                 && change.after().content().equals(each.getValue().content())
-                                && change.after().label().equals(each.getValue().label())))
-                && exchange.request.kind() != Request.Kind.IMPORT;
+                                && change.after().label().equals(each.getValue().label())));
     }
 
-    /** Exception: restores, locks, folder markers and values that have lost a chunk leave no copy. */
+    /** Exception: locks, folder markers and values that have lost a chunk leave no copy. */
     static void checkKept(Exchange exchange, Change change, NavigableMap<String, Value> keys) {
         Value before = change.before();
         if (before == null || before.origin().isLock() || before.origin().isLost()
                 || (change.key().endsWith("/") && before.content().isEmpty())
-                || exchange.request.kind() == Request.Kind.IMPORT
                 || exchange.policies.stream().anyMatch(file -> file.of(change.key()).type() != Mode.HISTORY)) {
             return;
         }

@@ -166,6 +166,16 @@ final class KnownFaultsIT {
                 .allMatch(response -> response.startsWith(kind + " 20"));
     }
 
+    @Test
+    void twoDeletesOfAFolderLeaveNoKeyInAnyOrder() throws InterruptedException {
+        Step.Send delete = new Step.Send(
+                new Request(Kind.DELETE, true, "a/", null, null, Options.NONE, false, List.of()));
+        for (int calls = 0; calls < 6; calls++) {
+            assertThat(run(put("a/x", 1), new Step.Interleave(delete, calls, delete, 0),
+                    new Step.Send(Request.of(Kind.GET, "a/x", null)))).contains("DELETE 204", "GET 404");
+        }
+    }
+
     private static List<String> run(Step... steps) throws InterruptedException {
         Run run = new Run(NODE);
         assertThat(run.execute(List.of(steps))).isEmpty();

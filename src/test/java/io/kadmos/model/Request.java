@@ -30,7 +30,9 @@ record Request(Kind kind, boolean isDav, String key, String destination, Text bo
         // A POST that waits for a lock with a lease
         WAIT,
         // A listing with values of one moment
-        SNAPSHOT;
+        SNAPSHOT,
+        // A PUT with its condition in the query, and a batch that repeats a delete too often
+        MISSPELT, OVERSIZED;
 
         boolean isLock() {
             return this == LOCK || this == LEASE || this == WAIT;

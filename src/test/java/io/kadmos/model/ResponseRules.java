@@ -22,12 +22,15 @@ record ResponseRules(Exchange exchange, Retries retries) {
             return;
         }
         require(exchange.status() != 500, "no request fails unexpectedly", exchange);
+        checkUnknownOutcome();
         if (retries.checkRepetition(exchange)) {
             return;
         }
         switch (request.kind()) {
             case GET, HEAD, LIST, VALUES, SNAPSHOT, PROPFIND, EXPORT -> new ReadRules(exchange).check();
             case OPTIONS, PROPPATCH -> require(exchange.status() != 0, "only a download breaks off", exchange);
+            case MISSPELT -> require(exchange.status() == 400, "an unknown parameter fails a write", exchange);
+            case OVERSIZED -> require(exchange.status() == 413, "an oversized batch fails as a whole", exchange);
             case IMPORT -> checkImport();
             case BATCH -> checkBatch();
             case TRANSACTION -> {
@@ -41,12 +44,33 @@ record ResponseRules(Exchange exchange, Retries retries) {
         }
     }
 
+    private void checkUnknownOutcome() {
+        Request request = exchange.request;
+        boolean isConditional = (request.options().condition() != Request.Condition.NONE && !request.kind().isLock())
+                || (request.kind().isTransfer() && request.keepsExisting());
+        boolean isHarmful = request.options().idempotencyKey() == null && (request.kind() == Kind.TRANSACTION
+                ? request.lines().stream().anyMatch(line -> line.kind() != Kind.GET)
+                : isConditional || request.kind().isUpdate());
+        boolean isUnknown = exchange.status() > 500
+                && exchange.response.join().body().contains("/problems/outcome-unknown");
+        require((exchange.status() == 520) == (isUnknown && isHarmful),
+                "exactly the unknown outcomes that must not be repeated get 520", exchange);
+    }
+
     private void checkImport() {
         if (exchange.hasSucceeded() && !exchange.request.keepsExisting()) {
             exchange.backup.forEach((key, value) -> require(
-                    value.expiresAt() != null || exchange.changes.stream().anyMatch(each -> each.key().equals(key)),
+                    value.expiresAt() != null || exchange.changes.stream().anyMatch(each -> each.key().equals(key))
+                            || hasHeld(key, value),
                     "a 2xx means that the effect is complete", key + " in " + exchange));
         }
+    }
+
+    /** Under a history, a restore leaves an equal value as it is. */
+    private boolean hasHeld(String key, Value restored) {
+        return exchange.policies.stream().anyMatch(file -> file.of(key).type() == Mode.HISTORY)
+                && exchange.valuesOf(key)
+                        .anyMatch(held -> held.expiresAt() == null && held.content().equals(restored.content()));
     }
 
     private void checkBatch() {
@@ -81,6 +105,11 @@ record ResponseRules(Exchange exchange, Retries retries) {
             require(changes.isEmpty(), "exactly the recognized retries are marked", exchange);
         } else if (status / 100 == 2) {
             require(isComplete(operation, changes), "a 2xx means that the effect is complete", exchange);
+            require(!exchange.states.stream()
+                    .allMatch(state -> retries.isOtherFirstValue(operation, state.get(operation.key()))),
+                    "another value with a used idempotency key is refused", exchange);
+            require(changes.isEmpty() || !leavesKeysOfFolder(operation), "only /dav/ copies or moves a folder",
+                    exchange);
             checkReplay(operation, changes);
         } else {
             require(changes.isEmpty() || problem.path("outcome").asString("").equals("unknown"),
@@ -88,6 +117,13 @@ record ResponseRules(Exchange exchange, Retries retries) {
             require(exchange.hasMetFault || mayRefuse(operation, status, problem),
                     "a client that may write or delete a key can", exchange);
         }
+    }
+
+    private boolean leavesKeysOfFolder(Request operation) {
+        String folder = operation.key();
+        return operation.kind().isTransfer() && !operation.isDav() && folder.endsWith("/")
+                && Exchange.inside(exchange.atStart(), folder).keySet().stream().anyMatch(
+                        key -> !key.equals(folder) && !exchange.wasAbsent(key) && !lacks("read", key));
     }
 
     private boolean isMarked() {
@@ -116,14 +152,22 @@ record ResponseRules(Exchange exchange, Retries retries) {
         }
         return switch (operation.kind()) {
             case COPY, MOVE -> isOfFolder(operation) ? isFolderTransferred(operation) : isFileTransferred(operation);
-            case DELETE -> !changes.isEmpty() && (!operation.isDav() || changes.getFirst().key().equals(key)
-                    || isGone(Request.asFolder(key)));
+            case DELETE -> changes.isEmpty()
+                    ? wasFolderDeletedByAnother(operation)
+                    : !operation.isDav() || changes.getFirst().key().equals(key) || isGone(Request.asFolder(key));
             case UNLOCK -> !changes.isEmpty() || exchange.wasAbsent(key);
             case RELEASE -> true; // see Leases
             case MKCOL -> !operation.isDav() || !changes.isEmpty();
             case PUT, POST -> !changes.isEmpty() || hasBytesAlready(key, operation.body().whole());
             default -> !changes.isEmpty();
         };
+    }
+
+    /** Exception: a DELETE that has found its folder has nothing to write if another request then removes all keys. */
+    private boolean wasFolderDeletedByAnother(Request delete) {
+        String folder = Request.asFolder(delete.key());
+        return delete.isDav() && exchange.isInterleaved && exchange.wasAbsent(delete.key())
+                && !Exchange.inside(exchange.atStart(), folder).isEmpty() && isGone(folder);
     }
 
     /** A resumed move may write no marker, and even no file, if a move back takes the marker of its source. */
@@ -201,12 +245,13 @@ record ResponseRules(Exchange exchange, Retries retries) {
             case 409 -> (isWrite && policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE))
                     || (kind == Kind.KEEP && exchange.valuesOf(key).anyMatch(value -> value.origin().isLock()));
             case 412 -> exchange.states.stream().anyMatch(state -> !exchange.holds(operation, state.get(key)));
+            case 422 -> exchange.valuesOf(key).anyMatch(value -> retries.isOtherFirstValue(operation, value));
             // Exception: a free lock is refused while it is the turn of another waiter.
             case 423 -> exchange.isBesideWaiter || exchange.valuesOf(key)
                     .anyMatch(value -> !value.origin().isLock() || !value.content().equals(operation.body().whole()));
             // Exception: of two concurrent writes under a policy, one may have to be repeated. A value that has lost
             // a chunk can be neither compared with a write-once PUT nor shown as the holder of a lock.
-            case 503, 0 -> exchange.isInterleaved || (isWrite
+            case 503, 0 -> exchange.isInterleaved || retries.hasLostFirstValue(exchange) || (isWrite
                     && exchange.valuesOf(key).anyMatch(value -> value.origin().isLost())
                     && (kind.isLock() || policies(key).anyMatch(policy -> policy.type() == Mode.WRITE_ONCE)));
             case 507 -> isWrite && LimitRules.exceedsLimit(exchange, operation);

@@ -16,6 +16,7 @@ final class Retries {
     private static final Duration RECOGNIZED = Duration.ofMinutes(10);
 
     private final Map<String, Instant> applied = new HashMap<>();
+    private final Map<String, String> versions = new HashMap<>();
     private final Map<String, String> pinnedKeys = new HashMap<>();
     private final Map<Request, Exchange> succeeded = new HashMap<>();
     private final Map<Request, List<Exchange>> attempts = new HashMap<>();
@@ -50,6 +51,7 @@ final class Retries {
 
     private void require(String id, Exchange exchange, Change change) {
         Instant earlier = applied.put(id, change.time());
+        versions.put(id, change.version());
         Violation.require(earlier == null || earlier.plus(RECOGNIZED).isBefore(change.time()),
                 "a retry is applied at most once", exchange);
     }
@@ -74,8 +76,25 @@ final class Retries {
         Violation.require(exchange.changes.isEmpty(), "a request that has succeeded never acts again", exchange);
         // Exception: a new policy, a lost permission, or the loss of the source of the same bytes may refuse it.
         Violation.require(exchange.hasSucceeded() || exchange.hasMetFault || !hasSamePolicies || metSameBytes
-                || !request.options().token().equals(Tokens.ADMIN), "a repetition reports the success", exchange);
+                || hasLostFirstValue(exchange) || !request.options().token().equals(Tokens.ADMIN),
+                "a repetition reports the success", exchange);
         return true;
+    }
+
+    /** Whether a value is the one that an earlier put with the same idempotency key has stored, with other bytes. */
+    boolean isOtherFirstValue(Request put, Value value) {
+        return isFirstValue(put, value) && !value.content().equals(put.body().whole());
+    }
+
+    /** Exception: a repeated put cannot be compared with a value that has lost a chunk. */
+    boolean hasLostFirstValue(Exchange exchange) {
+        return exchange.valuesOf(exchange.request.key())
+                .anyMatch(value -> isFirstValue(exchange.request, value) && value.origin().isLost());
+    }
+
+    private boolean isFirstValue(Request put, Value value) {
+        return (put.kind().isPut() || put.kind() == Request.Kind.KEEP) && value != null
+                && value.version().equals(versions.get(put.options().idempotencyKey()));
     }
 
     void ended(Exchange exchange) {

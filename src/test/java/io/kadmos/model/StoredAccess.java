@@ -108,7 +108,8 @@ final class StoredAccess {
             case STALE -> new String[]{"If-Match", "0".repeat(32)};
         };
         return expect(expected, node.administer(step.policies() == null ? "DELETE" : "PUT",
-                "policies?prune=" + step.prunes() + "&replaceFiles=" + step.replacesFiles(),
+                "policies?prune=" + step.prunes()
+                        + (step.policies() == null ? "" : "&replaceFiles=" + step.replacesFiles()),
                 Objects.toString(step.policies(), ""), header));
     }
 

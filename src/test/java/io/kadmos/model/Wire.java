@@ -33,6 +33,7 @@ record Wire(Exchange exchange, String run, String backup, String tokenSuffix) {
             case VALUES -> List.of("prefix=" + request.key(), "limit=1000", "values=true");
             case SNAPSHOT -> List.of("prefix=" + request.key(), "consistency=snapshot", "values");
             case KEEP -> List.of("ttl=keep");
+            case MISSPELT -> List.of("ifMatch=" + exchange.versionFor(request));
             case LEASE -> List.of("lease");
             case WAIT -> List.of("lock", "lease", "wait=150ms");
             case RENEW -> List.of("renew=" + exchange.lease);
@@ -51,7 +52,7 @@ record Wire(Exchange exchange, String run, String backup, String tokenSuffix) {
             case TRANSACTION -> "/txn";
             case EXPORT -> "/cluster/export";
             case IMPORT -> "/cluster/import";
-            case LIST, VALUES, SNAPSHOT, BATCH -> "/kv/";
+            case LIST, VALUES, SNAPSHOT, BATCH, OVERSIZED -> "/kv/";
             default -> request.route() + request.key();
         } + (query.isEmpty() ? "" : "?" + String.join("&", query));
     }
@@ -71,7 +72,7 @@ record Wire(Exchange exchange, String run, String backup, String tokenSuffix) {
             case COPY, MOVE -> http.header("Destination", request.route() + request.destination()).header("Overwrite",
                     request.keepsExisting() ? "F" : "T");
             case PATCH -> http.header("Content-Type", "application/merge-patch+json");
-            case BATCH -> http.header("Content-Type", "application/x-ndjson");
+            case BATCH, OVERSIZED -> http.header("Content-Type", "application/x-ndjson");
             case PROPFIND -> http.header("Depth", "1");
             case PUT -> request.isDav() ? http.header("X-OC-Mtime", "86400") : http;
             default -> http;
@@ -81,9 +82,9 @@ record Wire(Exchange exchange, String run, String backup, String tokenSuffix) {
     static String method(Kind kind) {
         return switch (kind) {
             case LIST, VALUES, SNAPSHOT, EXPORT -> "GET";
-            case KEEP -> "PUT";
+            case KEEP, MISSPELT -> "PUT";
             case LEASE -> "LOCK";
-            case ADD, APPEND, TOUCH, BATCH, IMPORT, RENEW, RELEASE, TRANSACTION, WAIT -> "POST";
+            case ADD, APPEND, TOUCH, BATCH, IMPORT, RENEW, RELEASE, TRANSACTION, WAIT, OVERSIZED -> "POST";
             default -> kind.name();
         };
     }
@@ -114,6 +115,7 @@ record Wire(Exchange exchange, String run, String backup, String tokenSuffix) {
                     .map(line -> line(line, conditions(line, "ifMatch", "ifNoneMatch", "idempotencyKey")))
                     .map(JsonMapper.shared()::writeValueAsString).collect(Collectors.joining("\n"));
             case TRANSACTION -> transaction(request.lines());
+            case OVERSIZED -> ("{\"delete\":\"" + request.key() + "\"}\n").repeat(1001);
             case IMPORT -> backup;
             case PROPPATCH -> PROPERTIES;
             default -> request.body() == null ? "" : request.body().whole();

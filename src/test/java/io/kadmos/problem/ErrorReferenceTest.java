@@ -80,21 +80,16 @@ final class ErrorReferenceTest {
 
             ## Problem types
 
-            | Type | Status | Title |
-            |---|---|---|
+            The types are in the order of their status. Each has its cause, and then what to do.
             """;
 
     @Test
     void pageIsUpToDate() {
         StringBuilder page = new StringBuilder(INTRODUCTION);
         for (Kind kind : Kind.values()) {
-            page.append("| [`%s`](#%s) | %s | %s |".formatted(kind.slug, kind.slug, kind.status, kind.title))
-                    .append('\n');
-        }
-        for (Kind kind : Kind.values()) {
             page.append("\n### ").append(kind.slug).append("\n\n")
                     .append(wrap("Status " + kind.status + ". " + kind.meaning)).append('\n')
-                    .append(wrap("**What to do:** " + kind.clientAction));
+                    .append(wrap(kind.clientAction));
         }
         GeneratedPage.check(Path.of("docs/reference/errors.md"), page.toString());
     }

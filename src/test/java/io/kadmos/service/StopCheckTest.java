@@ -21,6 +21,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.dht.status.SlotActivity;
 
 /** Checks the stop of node a. Each letter is a node; a capital letter is that node with a disk that it has lost. */
@@ -60,20 +61,21 @@ final class StopCheckTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             # members,  active, down, leaving, safe,  waiting for
-            abc>abd,    '',     '',   '',      true,  ''
+            abc>abd,    '',     '',   '',      false, ''
+            abc>bcd,    '',     '',   '',      true,  ''
             abc>abd,    '',     c,    '',      false, c
             abc>abd,    a,      c,    '',      false, c
-            abc>abd,    b,      c,    '',      true,  ''
-            abc>abd,    d,      c,    '',      true,  ''
+            abc>abd,    b,      c,    '',      false, ''
+            abc>abd,    bd,     c,    '',      true,  ''
             abc>bcd,    '',     c,    '',      false, c
             abc>bcd,    d,      c,    '',      true,  ''
             abc>bcd,    b,      '',   b,       false, b
             bce>abd,    a,      ce,   '',      false, ce
-            bce>abd,    '',     ce,   '',      true,  ''
+            bce>abd,    '',     ce,   '',      false, ''
             abd>abc,    a,      bc,   '',      true,  ''
             abc>abd,    ab,     '',   '',      false, ''
             abc>abd,    abd,    c,    '',      true,  ''
-            ab>abc,     '',     '',   '',      true,  ''
+            ab>abc,     '',     '',   '',      false, ''
             a>b,        '',     '',   '',      false, ''
             a>b,        b,      '',   '',      true,  ''
             """)
@@ -82,7 +84,7 @@ final class StopCheckTest {
         String[] epochs = members.split(">", -1);
         var transition = new ConfigurationTransition(configuration(0, epochs[0]), configuration(1, epochs[1]));
 
-        StopCheck check = check(List.of(new SlotActivity(transition, nodes(active), false)), down, leaving);
+        StopCheck check = check(List.of(new SlotActivity(transition, nodes(active), Set.of(), false)), down, leaving);
 
         assertThat(check.safe()).isEqualTo(safe);
         assertThat(check.waitingHelps()).isEqualTo(!safe);
@@ -93,13 +95,14 @@ final class StopCheckTest {
     void theStateTransferOfARecoveryNeedsAllSurvivors() {
         var recovery = new ConfigurationTransition(configuration(1, "abc"), configuration(9, "abc"));
 
-        assertThat(check(List.of(new SlotActivity(recovery, Set.of(), false)), "", "").safe()).isFalse();
-        assertThat(check(List.of(new SlotActivity(recovery, nodes("b"), false)), "", "").safe()).isTrue();
+        assertThat(check(List.of(new SlotActivity(recovery, Set.of(), Set.of(), false)), "", "").safe()).isFalse();
+        assertThat(check(List.of(new SlotActivity(recovery, nodes("bc"), Set.of(), false)), "", "").safe()).isTrue();
     }
 
     @Test
     void aSlotWhoseNewestMembersAreUnknownIsAtRisk() {
-        StopCheck check = check(List.of(new SlotActivity(unchanged("bcd").transition(), Set.of(), true)), "", "");
+        StopCheck check = check(List.of(new SlotActivity(unchanged("bcd").transition(), Set.of(), Set.of(), true)),
+                "", "");
 
         assertThat(check.safe()).isFalse();
         assertThat(check.waitingHelps()).isTrue();
@@ -119,15 +122,50 @@ final class StopCheckTest {
                 .noneMatch(third -> StopCheck.of(a, List.of(a, b, third), slots, 3, _ -> true).waitingHelps());
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', false", "b, false", "bc, true"})
+    void aSlotWithoutAnActiveMajorityIsAtRiskUntilItsOtherReplicasAreLost(String lost, boolean safe) {
+        var transition = new ConfigurationTransition(configuration(0, "ade"), configuration(1, "abc"));
+        List<Peer> nodes = "abc".chars().mapToObj(name -> node(name, NodeState.ACTIVE, 1)).toList();
+
+        StopCheck check = StopCheck.of(nodes.getFirst(), nodes,
+                List.of(new SlotActivity(transition, nodes("a"), members(lost), false)), 3, _ -> true);
+
+        assertThat(check.safe()).isEqualTo(safe);
+        assertThat(check.waitingHelps()).isEqualTo(!safe);
+    }
+
+    @Test
+    void onlyAProcessWithTheNameOfTheTargetPreventsItsStop() {
+        StopCheck safe = check(List.of(unchanged("abc")), "", "");
+        DuplicateNode ofOther = new DuplicateNode("b", "10.0.0.8:7400");
+
+        assertThat(safe.beside(List.of(ofOther))).matches(StopCheck::safe).extracting(StopCheck::duplicateNodes)
+                .isEqualTo(List.of(ofOther));
+        StopCheck check = safe.beside(List.of(ofOther, new DuplicateNode("a", "10.0.0.9:7400")));
+        assertThat(check.safe()).isFalse();
+        assertThat(check.waitingHelps()).isTrue();
+        assertThat(check.detail()).startsWith("another process, at 10.0.0.9:7400, has the name a");
+    }
+
+    /** The nodes that are down have been so for minutes. */
     private static StopCheck check(List<SlotActivity> slots, String down, String leaving) {
         List<Peer> nodes = "abcde".chars()
                 .mapToObj(name -> node(name, down.indexOf(name) < 0 ? NodeState.ACTIVE : NodeState.SUSPECT, 1))
                 .toList();
-        return StopCheck.of(nodes.getFirst(), nodes, slots, 3, node -> !leaving.contains(node.name()));
+        Set<Member> lost = members(down + "ABCDE");
+        return StopCheck.of(nodes.getFirst(), nodes, slots.stream()
+                .map(slot -> new SlotActivity(slot.transition(), slot.active(), lost, slot.isOutdated())).toList(), 3,
+                node -> !leaving.contains(node.name()));
+    }
+
+    private static Set<Member> members(String letters) {
+        return letters.chars().mapToObj(StopCheckTest::member).collect(Collectors.toSet());
     }
 
     private static SlotActivity unchanged(String members) {
-        return new SlotActivity(new ConfigurationTransition(null, configuration(0, members)), nodes(members), false);
+        return new SlotActivity(new ConfigurationTransition(null, configuration(0, members)), nodes(members), Set.of(),
+                false);
     }
 
     private static Set<Id> nodes(String letters) {
@@ -137,7 +175,7 @@ final class StopCheckTest {
     private static Peer node(int name, NodeState state, long freeBytes) {
         return new Peer(Character.toString(name), member(name).node(), member(name).disk(),
                 Endpoint.of(new byte[]{10, 0, 0, 1}, 7400), state, Optional.empty(), Instant.EPOCH, 1, "0.3.0", false,
-                Optional.of(new StorageReport(0, 0, freeBytes)));
+                Optional.of(new StorageReport(0, 0, freeBytes)), Optional.empty());
     }
 
     private static Configuration configuration(int epoch, String members) {

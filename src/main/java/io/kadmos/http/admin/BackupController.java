@@ -19,8 +19,6 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.node.Readiness;
-import io.kadmos.dht.register.Conditions;
-import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.common.BodyRules;
@@ -37,6 +35,7 @@ import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Header;
 import io.kadmos.service.backup.Backups;
+import io.kadmos.service.backup.Import;
 import io.kadmos.service.backup.Import.Rules;
 import io.kadmos.service.backup.Import.Tally;
 
@@ -130,7 +129,7 @@ final class BackupController {
         BodyRules.refuseForms(request, BackupFormat.CONTENT_TYPE);
         BodyRules.requireLength(request);
         Rules rules = new Rules(RequestHeaders.idempotencyKey(request).orElseGet(this::newName),
-                conditions(Query.of(request)));
+                existing(Query.of(request)));
         RequestAudit.add(request, Map.of("outcome", "unknown")); // a failed import keeps the keys that it has written
         try {
             Tally tally = backups.importFrom(client(request, false), () -> open(request), rules,
@@ -152,13 +151,12 @@ final class BackupController {
                 .until(ServedConnection.abandonment(request)).with(FrontEndRequests.queueing(request));
     }
 
-    private static Conditions conditions(Query query) {
-        String existing = query.once(Parameter.EXISTING).orElse("replace");
-        return switch (existing) {
-            case "replace" -> Conditions.NONE;
-            case "keep" -> new Conditions(null, new Tags.Any());
+    private static Import.Existing existing(Query query) {
+        return query.once(Parameter.EXISTING).map(existing -> switch (existing) {
+            case "replace" -> Import.Existing.REPLACE;
+            case "keep" -> Import.Existing.KEEP;
             default -> throw Problem.invalid(Kind.BAD_REQUEST, "existing", existing, "replace or keep");
-        };
+        }).orElse(Import.Existing.REFUSE);
     }
 
     private String newName() {

@@ -26,26 +26,23 @@ import io.kadmos.service.limits.GatewaySettings;
 final class ClusterController {
 
     private final ClusterService cluster;
-    private final RecentStatus status;
     private final Admission admission;
     private final KeyNames keys;
 
-    ClusterController(ClusterService cluster, RecentStatus status, Admission admission,
-            GatewaySettings settings) {
+    ClusterController(ClusterService cluster, Admission admission, GatewaySettings settings) {
         this.cluster = cluster;
-        this.status = status;
         this.admission = admission;
         this.keys = new KeyNames(settings.maxKeyBytes());
     }
 
     @GetMapping("/cluster")
     ClusterView cluster() {
-        return ClusterView.of(status.get());
+        return ClusterView.of(cluster.recentStatus());
     }
 
     @GetMapping("/cluster/nodes")
     NodesView nodes() {
-        return NodesView.of(status.get());
+        return NodesView.of(cluster.recentStatus());
     }
 
     @GetMapping("/cluster/routing-table")
@@ -69,7 +66,7 @@ final class ClusterController {
     @GetMapping("/cluster/stop-check")
     StopCheck stopCheck(HttpServletRequest request) {
         String name = Query.of(request).once(Parameter.NODE)
-                .orElseGet(() -> status.get().self().name());
+                .orElseGet(() -> cluster.recentStatus().self().name());
         admission.enter();
         try {
             return cluster.checkStop(name, _ -> false);

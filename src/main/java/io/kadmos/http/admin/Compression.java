@@ -5,6 +5,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.StringReader;
 import java.net.SocketTimeoutException;
 import java.util.Collections;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.apache.tomcat.util.http.parser.AcceptEncoding;
 
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -33,10 +35,11 @@ final class Compression {
     private Compression() {}
 
     /** Whether the client accepts gzip and does not prefer identity. */
-    static boolean isAsked(HttpServletRequest request) {
-        Map<String, Double> weights = elements(request, "Accept-Encoding").map(Weighted::parse)
-                .collect(Collectors.toMap(Weighted::coding, Weighted::weight, Math::max));
-        double gzip = weights.getOrDefault(GZIP, weights.getOrDefault(ALIAS, weights.getOrDefault("*", 0.0)));
+    static boolean isAsked(HttpServletRequest request) throws IOException {
+        String header = elements(request, "Accept-Encoding").collect(Collectors.joining(","));
+        Map<String, Double> weights = AcceptEncoding.parse(new StringReader(header)).stream()
+                .collect(Collectors.toMap(AcceptEncoding::getEncoding, AcceptEncoding::getQuality, Math::max));
+        double gzip = weights.getOrDefault(GZIP, weights.getOrDefault(ALIAS, 0.0));
         return gzip > 0 && gzip >= weights.getOrDefault(IDENTITY, 0.0);
     }
 
@@ -73,22 +76,6 @@ final class Compression {
     private static Stream<String> elements(HttpServletRequest request, String header) {
         return Collections.list(request.getHeaders(header)).stream().flatMap(each -> Stream.of(each.split(",")))
                 .map(each -> each.strip().toLowerCase(Locale.ROOT)).filter(each -> !each.isEmpty());
-    }
-
-    /** A coding of Accept-Encoding; one with a weight that is no number is not wanted. */
-    private record Weighted(String coding, double weight) {
-
-        static Weighted parse(String element) {
-            String[] parts = element.split(";", 2);
-            String coding = parts[0].strip();
-            if (parts.length == 1) {
-                return new Weighted(coding, 1);
-            }
-            String weight = parts[1].strip();
-            return new Weighted(coding, weight.matches("q=(0(\\.[0-9]{0,3})?|1(\\.0{0,3})?)")
-                    ? Double.parseDouble(weight.substring(2))
-                    : 0);
-        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.kadmos.http.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.record.StorageReport;
 
 /** The JSON of {@code GET /cluster/nodes}. */
@@ -17,11 +20,13 @@ public record NodesView(List<Node> nodes) {
      * A node.
      *
      * @param rttMillis the round-trip time; null for the node itself and before the first measurement
-     * @param storage null if the node is silent or runs a version before 0.4.0
+     * @param storage null if the node is silent
+     * @param accessFault null if nothing is wrong with the node's access settings, or they are unknown
      */
     public record Node(String name, String id, String disk, String address, String state, @Nullable Double rttMillis,
             Instant lastSeen,
-            int slots, String version, @JsonProperty("self") boolean isSelf, @Nullable Storage storage) {}
+            int slots, String version, @JsonProperty("self") boolean isSelf, @Nullable Storage storage,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String accessFault) {}
 
     /** The disk space of a node, and the faults of its storage. */
     public record Storage(long usedBytes, long reclaimableBytes, long freeBytes,
@@ -35,10 +40,22 @@ public record NodesView(List<Node> nodes) {
 
     /** The view of a node status. */
     public static NodesView of(NodeStatus status) {
+        boolean hasTokens = status.nodes().stream().filter(peer -> peer.state() != NodeState.GONE)
+                .flatMap(peer -> peer.safeguards().stream()).anyMatch(each -> each.hasAny(Safeguards.TOKENS));
         return new NodesView(status.nodes().stream().map(peer -> new Node(peer.name(), peer.id().hex(),
                 peer.disk().hex(), peer.endpoint().toString(), ClusterView.word(peer.state()),
                 peer.roundTrip().map(NodesView::millis).orElse(null), peer.lastSeen(), peer.slots(), peer.release(),
-                peer.isSelf(), peer.storage().map(Storage::of).orElse(null))).toList());
+                peer.isSelf(), peer.storage().map(Storage::of).orElse(null),
+                peer.safeguards().filter(_ -> peer.state() != NodeState.GONE).map(each -> fault(each, hasTokens))
+                        .orElse(null)))
+                .toList());
+    }
+
+    private static @Nullable String fault(Safeguards node, boolean othersHaveTokens) {
+        if (node.refusal().isPresent()) {
+            return node.lacksMode() ? "lacks-mode" : "lacks-policies";
+        }
+        return othersHaveTokens && !node.demandsTokens() ? "admits-anyone" : null;
     }
 
     /** Milliseconds, to the microsecond. */

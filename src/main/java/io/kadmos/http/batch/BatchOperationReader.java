@@ -1,7 +1,10 @@
 package io.kadmos.http.batch;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +40,8 @@ final class BatchOperationReader {
 
     /** The memory that a pending line needs in addition to its value: its key, futures or problem. */
     private static final int LINE_OVERHEAD_BYTES = 1024;
+    /** A batch of up to this size never starts before its end, so it is refused as a whole at a limit. */
+    private static final int ALWAYS_HELD_BYTES = 1 << 20;
     private static final String REST_UNDONE = "this line and all later lines were not applied";
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
@@ -46,11 +51,12 @@ final class BatchOperationReader {
     private final Parts parts;
     private final Requester requester;
     private final Sender sender;
-    private final @Nullable Problem refusalOfWrites;
     /** Completes when a result has been sent; indexed by the operation's number modulo the size. */
     private final CompletableFuture<?>[] taken = new CompletableFuture<?>[MAX_BEGUN];
     /** The completion of the latest operation on each key. Finished entries are removed periodically. */
     private final Map<Key, CompletableFuture<?>> latest = new HashMap<>();
+    /** No operation starts before this completes. */
+    private final CompletableFuture<Boolean> start = new CompletableFuture<>();
     private int count;
     private boolean isOver;
 
@@ -59,7 +65,7 @@ final class BatchOperationReader {
      *
      * @param hasTakenTurn whether the batch has waited to begin. Otherwise its first lines start at once, and the
      *     others get no priority, or a series of such batches would keep the other work of their client waiting
-     * @param begun runs after each line has been scheduled
+     * @param begun runs when the first operations have been scheduled, and may run again
      */
     record Sender(Requester requester, ClientNetwork network, boolean hasTakenTurn, Runnable begun) {}
 
@@ -73,16 +79,86 @@ final class BatchOperationReader {
         }
     }
 
-    BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Sender sender,
-            @Nullable Problem refusalOfWrites) {
+    BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Sender sender) {
         this.lines = lines;
         this.budget = budget;
         this.limits = limits;
         this.parts = parts;
         this.sender = sender;
         this.requester = sender.requester();
-        this.refusalOfWrites = refusalOfWrites;
-        Arrays.fill(taken, NOW);
+        Arrays.fill(taken, start);
+    }
+
+    /** Lets each operation start as soon as its line has been read. */
+    void startAtOnce() {
+        start.complete(true);
+    }
+
+    /**
+     * Reads all lines, and only then starts their operations. A large batch starts earlier if the node is short of
+     * memory, because slow uploads would otherwise use up the budget.
+     *
+     * @param progress runs after each line
+     * @throws Problem if the batch exceeds a limit before any operation has started
+     */
+    List<Reply> readAllAndStart(Runnable progress) throws IOException {
+        List<Reply> replies = new ArrayList<>();
+        boolean isRead = false;
+        try {
+            lines.begin();
+            int finished = 0;
+            for (Reply reply = next(); reply != null; reply = next()) {
+                progress.run();
+                replies.add(reply);
+                if (!exceedsLimit() && lines.bytes() > ALWAYS_HELD_BYTES && !parts.admission().spare().tryReserve(0)) {
+                    startAtOnce();
+                }
+                finished = start.isDone() ? finishWrites(replies, finished, progress) : 0;
+            }
+            checkRest();
+            isRead = true;
+            startAtOnce();
+            return replies;
+        } finally {
+            if (!isRead) {
+                start.cancel(false);
+                replies.forEach(Reply::abandon);
+            }
+            sender.begun().run();
+        }
+    }
+
+    /** Frees the values of the oldest writes, and keeps their results. Returns the index of the first other reply. */
+    private static int finishWrites(List<Reply> replies, int from, Runnable progress) throws IOException {
+        int index = from;
+        while (index < replies.size() && !replies.get(index).isRead()
+                && (replies.get(index).outcome().isDone() || index < replies.size() - MAX_BEGUN)) {
+            replies.set(index, replies.get(index).finish());
+            progress.run();
+            index++;
+        }
+        return index;
+    }
+
+    /** Counts the lines for which there was no memory, and refuses a batch at a limit unless it has started. */
+    private void checkRest() {
+        try {
+            while (!exceedsLimit() && lines.next(_ -> true) != null) {
+                count++;
+            }
+        } catch (Problem problem) {
+            if (!start.isDone()) { // otherwise the last result already says that these lines were not applied
+                throw problem;
+            }
+        }
+        if (exceedsLimit() && !start.isDone()) {
+            throw limits.exceeded("no operation was applied");
+        }
+    }
+
+    /** Whether the lines so far are too many or too long. */
+    boolean exceedsLimit() {
+        return count > limits.operations() || lines.bytes() > limits.bytes();
     }
 
     /** Blocks for the next line and returns its pending result; null at the end of the batch. */
@@ -91,7 +167,9 @@ final class BatchOperationReader {
             return null;
         }
         Reply reply = read();
-        sender.begun().run();
+        if (start.isDone()) {
+            sender.begun().run();
+        }
         if (reply != null) {
             taken[count % MAX_BEGUN] = reply.taken();
             count++;
@@ -181,18 +259,16 @@ final class BatchOperationReader {
         PendingOperation<Optional<Read.Value>> reading = parts.service().beginRead(ofLine(), order.key(), turn, next);
         long line = lines.number();
         BatchResultFormat format = parts.format();
-        return Reply.to(reading, out -> format.write(line, order, () -> format.members(await(order, reading)), out));
+        return Reply.toRead(reading,
+                out -> format.write(line, order, () -> format.members(await(order, reading)), out));
     }
 
     private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
-        if (refusalOfWrites != null) {
-            throw refusalOfWrites;
-        }
         PendingOperation<Written> writing = parts.service().beginWrite(ofLine().inBulk(), order.key(), order.value(),
                 order.options(), turn);
         long line = lines.number();
         BatchResultFormat format = parts.format();
-        return Reply.to(writing,
+        return Reply.toWrite(writing,
                 out -> format.write(line, order, () -> format.members(order.isDelete(), await(order, writing)), out));
     }
 

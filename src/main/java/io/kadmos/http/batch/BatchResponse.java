@@ -35,11 +35,17 @@ final class BatchResponse {
         /** Restarts the time limits after progress. Called from two threads. */
         void renew();
 
-        /** No more lines will be read. Called once, from the thread that reads them. */
-        void linesEnded();
-
         /** Closes the connection, so that an interrupt releases a thread that is blocked on it. */
         void close();
+    }
+
+    /**
+     * Reads the whole batch before any result is sent.
+     *
+     * @throws io.kadmos.problem.Problem if the batch exceeds a limit
+     */
+    void readAll() throws IOException {
+        orders.readAllAndStart(client::renew).forEach(reply -> replies.add(Optional.of(reply)));
     }
 
     /** The number of results written. */
@@ -84,7 +90,6 @@ final class BatchResponse {
             }
         } finally {
             replies.add(Optional.empty());
-            client.linesEnded();
         }
     }
 

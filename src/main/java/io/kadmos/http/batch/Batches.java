@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -16,7 +14,6 @@ import io.kadmos.access.ClientNetwork;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
-import io.kadmos.http.common.HttpEndpoint;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.Spools;
 import io.kadmos.http.connection.ServedConnection;
@@ -60,29 +57,32 @@ public final class Batches {
         long length = request.getContentLengthLong();
         boolean isShort = length >= 0 && length <= SHORT_BYTES;
         Runnable begun = isShort ? () -> {} : parts.service().awaitTurn(exchange.requester())::close;
-        RequestAudit.add(request, Map.of("outcome", "unknown")); // a batch has a line of its own only if it breaks off
         MemoryBudget budget = parts.admission().newAccount();
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), budget,
                 System::nanoTime);
-        CountDownLatch bodyRead = new CountDownLatch(mayRespondDuringBody(request) ? 0 : 1);
-        BatchResponse batch = new BatchResponse(
-                new BatchOperationReader(lines, budget, limits, parts.below(ProxyPrefix.of(request)),
-                        new BatchOperationReader.Sender(exchange.requester(), ClientNetwork.of(request.getRemoteAddr()),
-                                !isShort, begun),
-                        refusalOfWrites(request)),
-                client(request, lines, bodyRead));
+        BatchOperationReader orders = new BatchOperationReader(lines, budget, limits,
+                parts.below(ProxyPrefix.of(request)), new BatchOperationReader.Sender(exchange.requester(),
+                        ClientNetwork.of(request.getRemoteAddr()), !isShort, begun));
+        BatchResponse batch = new BatchResponse(orders, client(request));
+        if (mayRespondDuringBody(request)) {
+            orders.startAtOnce();
+        } else {
+            batch.readAll();
+        }
+        RequestAudit.add(request, Map.of("outcome", "unknown")); // a batch has a line of its own only if it breaks off
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold results back until its buffer is full
         boolean isComplete = false;
         try {
             isComplete = spools.send(request, response, out -> {
-                try (HeldOutput held = new HeldOutput(out, bodyRead, parts.admission())) {
-                    batch.writeResults(held);
-                    held.release();
-                }
-                return true;
+                batch.writeResults(out);
+                return !orders.exceedsLimit();
             });
+            if (!isComplete) { // the status has been sent, so only a failed transfer can report the limit
+                response.flushBuffer();
+                ServedConnection.abortResponse(request);
+            }
         } catch (Problem unsent) {
             throw unsent.withDetail(unsent.getMessage() + "; the batch was applied partly or completely")
                     .with("outcome", "unknown");
@@ -95,9 +95,9 @@ public final class Batches {
     }
 
     /**
-     * Whether results may be sent while lines still arrive, which only a chunked batch asks for. Go's HTTP/1 server
-     * then discards a part of the body, and passes on the rest. Traefik and Caddy are recognized by X-Forwarded-Host,
-     * because HAProxy, which is safe, also sends X-Forwarded-For, and because Tomcat can remove that header.
+     * Whether operations may run while lines still arrive, which only a chunked batch asks for. After a result, Go's
+     * HTTP/1 server discards a part of the body, and passes on the rest. Traefik and Caddy are recognized by
+     * X-Forwarded-Host, because HAProxy, which is safe, also sends X-Forwarded-For, and Tomcat can remove that header.
      */
     private static boolean mayRespondDuringBody(HttpServletRequest request) {
         return request.getContentLengthLong() <= 0 && request.getHeader("X-Forwarded-Host") == null;
@@ -118,36 +118,13 @@ public final class Batches {
         }
     }
 
-    /** The response may begin before the first write has arrived, so the batch as a whole cannot be refused for it. */
-    private static @Nullable Problem refusalOfWrites(HttpServletRequest request) {
-        try {
-            HttpEndpoint.BATCH_WRITE.check(request);
-            return null;
-        } catch (Problem problem) {
-            return problem;
-        }
-    }
-
-    private static BatchResponse.Client client(HttpServletRequest request, LineReader lines, CountDownLatch bodyRead) {
+    private static BatchResponse.Client client(HttpServletRequest request) {
         Runnable renewal = ServedConnection.renewal(request);
         return new BatchResponse.Client() {
 
             @Override
             public void renew() {
                 renewal.run();
-            }
-
-            @Override
-            public void linesEnded() {
-                try {
-                    if (bodyRead.getCount() > 0) {
-                        lines.skipRest(); // of a batch that ended at a limit
-                    }
-                } catch (Problem problem) {
-                    LOG.debug("the unused rest of a batch did not arrive: {}", problem.getMessage());
-                } finally {
-                    bodyRead.countDown();
-                }
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ final class Reply {
     private final CompletableFuture<?> outcome;
     private final Line line;
     private final Runnable release;
+    private final boolean isRead;
     private final CompletableFuture<Boolean> taken = new CompletableFuture<>();
 
     /** What the client gets, without the end of the line. */
@@ -22,20 +24,39 @@ final class Reply {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    private Reply(CompletableFuture<?> outcome, Line line, Runnable release) {
+    private Reply(CompletableFuture<?> outcome, Line line, Runnable release, boolean isRead) {
         this.outcome = outcome;
         this.line = line;
         this.release = release;
+        this.isRead = isRead;
     }
 
-    /** The result of a running or scheduled operation. */
-    static Reply to(PendingOperation<?> operation, Line line) {
-        return new Reply(operation.end(), line, operation::close);
+    /** The result of a running or scheduled read. */
+    static Reply toRead(PendingOperation<?> operation, Line line) {
+        return new Reply(operation.end(), line, operation::close, true);
+    }
+
+    /** The result of a running or scheduled write. */
+    static Reply toWrite(PendingOperation<?> operation, Line line) {
+        return new Reply(operation.end(), line, operation::close, false);
     }
 
     /** The result of a rejected line. */
     static Reply refusal(byte[] line) {
-        return new Reply(CompletableFuture.completedFuture(true), out -> out.write(line), () -> {});
+        return new Reply(CompletableFuture.completedFuture(true), out -> out.write(line), () -> {}, false);
+    }
+
+    /** Whether the result may contain a value, and so may be large. */
+    boolean isRead() {
+        return isRead;
+    }
+
+    /** Waits for the outcome, and returns a reply that holds nothing but the text of the result. */
+    Reply finish() throws IOException {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        line.writeTo(text);
+        take();
+        return new Reply(CompletableFuture.completedFuture(true), text::writeTo, () -> {}, false);
     }
 
     /** Completes, never with a failure, when the operation has ended: the next one on the same key may begin. */

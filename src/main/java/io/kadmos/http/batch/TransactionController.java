@@ -22,7 +22,6 @@ import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.FrontEndRequests;
-import io.kadmos.http.common.HttpEndpoint;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.problem.Problem;
@@ -63,9 +62,6 @@ record TransactionController(TransactionService service, BatchOperationReader.Pa
             Reserved<Committed> committed;
             try (Reserved<Requester> admitted = service.admitBody(exchange.requester(), body.get())) {
                 transaction = TransactionParser.parse(json, batch.parser(), body.get());
-                if (transaction.mayWrite()) {
-                    HttpEndpoint.WRITING_TRANSACTION.check(request);
-                }
                 batch.rate().countTransaction(ClientNetwork.of(request.getRemoteAddr()), transaction.keys().size());
                 committed = service.run(admitted.get(), transaction, idempotencyKey);
             }

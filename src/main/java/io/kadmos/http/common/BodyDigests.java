@@ -2,7 +2,6 @@ package io.kadmos.http.common;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -17,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.format.Digests;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
@@ -70,7 +70,7 @@ final class BodyDigests {
     }
 
     private void expect(String header, String algorithm, byte[] digest) {
-        int length = running.computeIfAbsent(algorithm, BodyDigests::start).getDigestLength();
+        int length = running.computeIfAbsent(algorithm, Digests::named).getDigestLength();
         if (digest.length != length) {
             throw new Problem(Kind.BAD_REQUEST, "the " + algorithm + " digest in " + header + " must have " + length
                     + " bytes, but has " + digest.length);
@@ -83,14 +83,6 @@ final class BodyDigests {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
             throw Problem.invalid(Kind.BAD_REQUEST, header, text, "a digest in Base64");
-        }
-    }
-
-    private static MessageDigest start(String algorithm) {
-        try {
-            return MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK lacks " + algorithm, e);
         }
     }
 

@@ -70,7 +70,8 @@ public record FrontEndRequests(Function<HttpServletRequest, Principal> principal
                             .recording(activity).until(ServedConnection.abandonment(request)).with(queueing(request))));
             status = response.getStatus();
         } catch (Problem problem) {
-            problems.write(EntityTags.explainWeakTag(problem, request), request, response);
+            problems.write(UnknownOutcomes.withSafeStatus(EntityTags.explainWeakTag(problem, request), request),
+                    request, response);
             status = response.getStatus();
         } finally {
             traced.responded().accept(status);

@@ -2,6 +2,7 @@ package io.kadmos.http.common;
 
 import static io.kadmos.http.common.Parameter.ADD;
 import static io.kadmos.http.common.Parameter.AFTER;
+import static io.kadmos.http.common.Parameter.ALLOW_SELF;
 import static io.kadmos.http.common.Parameter.APPEND;
 import static io.kadmos.http.common.Parameter.BEFORE;
 import static io.kadmos.http.common.Parameter.CONFIRM;
@@ -37,8 +38,9 @@ import static io.kadmos.http.common.Parameter.TTL;
 import static io.kadmos.http.common.Parameter.UNLOCK;
 import static io.kadmos.http.common.Parameter.VALUES;
 import static io.kadmos.http.common.Parameter.WAIT;
+import static io.kadmos.http.common.ParameterRules.accepts;
 import static io.kadmos.http.common.ParameterRules.reads;
-import static io.kadmos.http.common.ParameterRules.writes;
+import static io.kadmos.http.common.ParameterRules.unchecked;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -46,106 +48,97 @@ import java.util.Optional;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * The table of the query parameters that each route and method honours, refuses or ignores. A request belongs to the
- * first row that matches it, and GET includes HEAD. The role of a {@link Parameter} decides for a row that does not
- * list it, so a new parameter is declared once and added to the rows that honour it. Names that Kadmos does not know
- * are ignored, except for near misses and {@link ForeignParameters}.
+ * The table of the query parameters that each route and method honours or ignores. A request belongs to the first row
+ * that matches it, and GET includes HEAD. A row refuses every name that it does not list, so that no misspelt guard or
+ * condition is dropped. Only the reads of one key or file ignore other names.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lists and the rules are unmodifiable
 public enum HttpEndpoint {
 
     /** A change stream of a prefix. */
-    WATCH_PREFIX("GET", "/kv/", reads().when(FOLLOW).honours(FOLLOW, PREFIX, VALUES, RESET, SINCE, LAST_EVENT_ID)
-            .honoursExactly(INITIAL).refuses(CONSISTENCY)),
+    WATCH_PREFIX("GET", "/kv/", accepts(FOLLOW, PREFIX, VALUES, INITIAL, RESET, SINCE, LAST_EVENT_ID).when(FOLLOW)),
     /** A listing or a snapshot. */
-    LIST("GET", "/kv/", reads().honours(PREFIX, AFTER, DELIMITER, LIMIT, FOLLOW)
-            .honoursExactly(VALUES, BEFORE, CONSISTENCY, WAIT)),
-    /** Any batch, before its lines have been read. */
-    BATCH("POST", "/kv/", reads().refuses(CONSISTENCY, LEASE)),
-    /** A put or delete in a batch, which is refused in its own result. Only the handler can select this row. */
-    BATCH_WRITE("POST", "/kv/", writes().refuses(CONSISTENCY)),
+    LIST("GET", "/kv/", accepts(PREFIX, AFTER, BEFORE, DELIMITER, LIMIT, VALUES, CONSISTENCY, WAIT, FOLLOW)),
+    /** A batch. */
+    BATCH("POST", "/kv/", accepts()),
     /** A change stream of one key. */
-    WATCH_KEY("GET", "/kv/{key}", reads().when(FOLLOW).honours(FOLLOW, VALUES, RESET, SINCE, LAST_EVENT_ID)
-            .honoursExactly(INITIAL).refuses(CONSISTENCY)),
-    /** A read or a long poll. It ignores "ttl", so that one URL serves to write a key and to read it. */
-    READ("GET", "/kv/{key}", reads().honours(CONSISTENCY, WAIT, FOLLOW).honoursExactly(KEEP_ENCODED).ignores(TTL)),
+    WATCH_KEY("GET", "/kv/{key}", reads(FOLLOW, VALUES, INITIAL, RESET, SINCE, LAST_EVENT_ID).when(FOLLOW)),
+    /** A read or a long poll. */
+    READ("GET", "/kv/{key}", reads(CONSISTENCY, WAIT, FOLLOW, KEEP_ENCODED)),
     /** A write of a value. */
-    PUT("PUT", "/kv/{key}", writes().honours(TTL).honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    PUT("PUT", "/kv/{key}", accepts(TTL, LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** A POST with a function. */
-    UPDATE("POST", "/kv/{key}", writes().when(ADD, APPEND, TOUCH).honours(ADD, APPEND, TOUCH, TTL, INITIAL_TTL)
-            .honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    UPDATE("POST", "/kv/{key}", accepts(ADD, APPEND, TOUCH, TTL, INITIAL_TTL, LOCK_KEY, HOLDER_ID)
+            .when(ADD, APPEND, TOUCH).ignores(CONSISTENCY)),
     /** The renewal of a lease. */
-    RENEW_LEASE("POST", "/kv/{key}", writes().when(RENEW).honours(RENEW, UNLOCK, TTL).ignores(CONSISTENCY)),
+    RENEW_LEASE("POST", "/kv/{key}", accepts(RENEW, TTL).when(RENEW).ignores(CONSISTENCY)),
     /** The release of a lease. */
-    RELEASE_LEASE("POST", "/kv/{key}", writes().when(UNLOCK).honours(RENEW, UNLOCK).ignores(TTL, CONSISTENCY)),
+    RELEASE_LEASE("POST", "/kv/{key}", accepts(UNLOCK).when(UNLOCK).ignores(TTL, CONSISTENCY)),
     /** The acquisition of a lock by a client that cannot send LOCK. */
-    ACQUIRE_BY_POST("POST", "/kv/{key}", writes().when(LOCK).honours(LOCK, LEASE, WAIT, TTL).ignores(CONSISTENCY)),
-    /** A POST without a function. It refuses all other names, so that {@code ?apend} overwrites nothing. */
-    PLAIN_POST("POST", "/kv/{key}", writes().honours(TTL).honoursExactly(LOCK_KEY, HOLDER_ID)),
+    ACQUIRE_BY_POST("POST", "/kv/{key}", accepts(LOCK, LEASE, WAIT, TTL).when(LOCK).ignores(CONSISTENCY)),
+    /** A POST without a function. */
+    PLAIN_POST("POST", "/kv/{key}", accepts(TTL, LOCK_KEY, HOLDER_ID)),
     /** A JSON merge patch. */
-    PATCH("PATCH", "/kv/{key}", writes().honours(TTL).honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    PATCH("PATCH", "/kv/{key}", accepts(TTL, LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** The deletion of one key. */
-    DELETE("DELETE", "/kv/{key}", writes().honoursExactly(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
+    DELETE("DELETE", "/kv/{key}", accepts(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** A copy or move of one key. */
-    TRANSFER("COPY MOVE", "/kv/{key}", writes().honours(TTL).ignores(CONSISTENCY)),
+    TRANSFER("COPY MOVE", "/kv/{key}", accepts(TTL).ignores(CONSISTENCY)),
     /** The acquisition of a lock. */
-    ACQUIRE_LOCK("LOCK", "/kv/{key}", writes().honours(TTL).honoursExactly(LEASE, WAIT).ignores(CONSISTENCY)),
+    ACQUIRE_LOCK("LOCK", "/kv/{key}", accepts(TTL, LEASE, WAIT).ignores(CONSISTENCY)),
     /** The release of a lock. It ignores "ttl", so that one URL serves LOCK and UNLOCK. */
-    RELEASE_LOCK("UNLOCK", "/kv/{key}", writes().ignores(TTL, CONSISTENCY)),
+    RELEASE_LOCK("UNLOCK", "/kv/{key}", accepts().ignores(TTL, CONSISTENCY)),
     /** The properties of a key or a folder. */
     PROPERTIES("PROPFIND", "/kv/{key}", reads()),
     /** A new folder, which needs no key under {@code /kv/} and so stores nothing. */
-    MAKE_FOLDER("MKCOL", "/kv/{key}", reads().refuses(LEASE)),
+    MAKE_FOLDER("MKCOL", "/kv/{key}", accepts()),
     /** The methods of a key. A browser sends the query of the request that follows. */
-    KEY_OPTIONS("OPTIONS", "/kv/{key}", reads().ignoresAll()),
+    KEY_OPTIONS("OPTIONS", "/kv/{key}", unchecked()),
     /** WebDAV that changes nothing. PROPPATCH stores no property. */
-    DAV_READ("GET PROPFIND PROPPATCH OPTIONS", "/dav/{key}", reads().refuses(CONSISTENCY)),
-    /** A write of files or folders. */
-    DAV_WRITE("PUT DELETE MKCOL COPY MOVE", "/dav/{key}", writes().refuses(CONSISTENCY, BEFORE)),
-    /** Any transaction, before its body has been read. */
-    TRANSACTION("POST", "/txn", reads().refuses(CONSISTENCY, LEASE)),
-    /** A transaction whose body has a write. Only its handler can select this row. */
-    WRITING_TRANSACTION("POST", "/txn", writes().refuses(CONSISTENCY)),
+    DAV_READ("GET PROPFIND PROPPATCH OPTIONS", "/dav/{key}", reads()),
+    /** A write of files or folders. Terraform adds "ID" to the address of its state. */
+    DAV_WRITE("PUT DELETE MKCOL COPY MOVE", "/dav/{key}", accepts().ignores(HOLDER_ID)),
+    /** A transaction. */
+    TRANSACTION("POST", "/txn", accepts()),
     /** The reports that have no parameter. */
-    STATUS("GET", "/cluster /cluster/nodes /cluster/files /cluster/usage /cluster/events /auth/whoami /demo", reads()),
+    STATUS("GET", "/cluster /cluster/nodes /cluster/files /cluster/usage /cluster/events /auth/whoami /demo",
+            accepts()),
     /** The reports on one node. */
-    NODE_STATUS("GET", "/cluster/routing-table /cluster/stop-check /cluster/drain", reads().honours(NODE)),
+    NODE_STATUS("GET", "/cluster/routing-table /cluster/stop-check /cluster/drain", accepts(NODE)),
     /** The reports on one key. */
-    KEY_STATUS("GET", "/cluster/placement /cluster/explain", reads().honours(KEY)),
+    KEY_STATUS("GET", "/cluster/placement /cluster/explain", accepts(KEY)),
     /** A Kademlia lookup. */
-    LOOKUP("GET", "/cluster/lookup", reads().honours(KEY, ID)),
+    LOOKUP("GET", "/cluster/lookup", accepts(KEY, ID)),
     /** A replication check. */
-    REPLICATION("GET", "/cluster/replication", reads().honours(ID)),
+    REPLICATION("GET", "/cluster/replication", accepts(ID)),
     /** The list of corrupt values. */
-    DAMAGED("GET", "/cluster/damaged", reads().honours(FROM)),
+    DAMAGED("GET", "/cluster/damaged", accepts(FROM)),
     /** A backup. */
-    EXPORT("GET", "/cluster/export",
-            reads().honours(PARTIAL, PREFIX, INCLUDE_CACHES).honoursExactly(REPORT_CONSISTENCY)),
+    EXPORT("GET", "/cluster/export", accepts(PARTIAL, PREFIX, INCLUDE_CACHES, REPORT_CONSISTENCY)),
     /** A restore. */
-    IMPORT("POST", "/cluster/import", writes().honours(EXISTING)),
+    IMPORT("POST", "/cluster/import", accepts(EXISTING)),
     /** The removal of this node. */
-    DRAIN("POST", "/cluster/drain", writes().honours(NODE)),
-    /** A recovery that may lose data. */
-    CONFIRMED_RECOVERY("POST", "/cluster/recover /cluster/damaged /cluster/nodes/{id}/give-up",
-            writes().when(CONFIRM).honours(CONFIRM)),
-    /** The plan of such a recovery. */
-    RECOVERY_PLAN("POST", "/cluster/recover /cluster/damaged /cluster/nodes/{id}/give-up", reads().honours(CONFIRM)),
+    DRAIN("POST", "/cluster/drain", accepts(NODE)),
+    /** A recovery that may lose data, or without "confirm" its plan. */
+    RECOVERY("POST", "/cluster/recover /cluster/damaged /cluster/nodes/{id}/give-up", accepts(CONFIRM)),
     /** The stored tokens or policies. */
-    STORED_ACCESS("GET", "/cluster/tokens /cluster/policies", reads()),
-    /** The addition or revocation of a token. */
-    CHANGE_TOKEN("PUT DELETE", "/cluster/tokens/{name}", writes()),
+    STORED_ACCESS("GET", "/cluster/tokens /cluster/policies", accepts()),
+    /** The addition of a token. */
+    ADD_TOKEN("PUT", "/cluster/tokens/{name}", accepts()),
+    /** The revocation of a token. */
+    REVOKE_TOKEN("DELETE", "/cluster/tokens/{name}", accepts(ALLOW_SELF)),
     /** New stored policies. */
-    APPLY_POLICIES("PUT", "/cluster/policies", writes().honours(PRUNE, REPLACE_FILES)),
+    APPLY_POLICIES("PUT", "/cluster/policies", accepts(PRUNE, REPLACE_FILES)),
     /** The return to the policies files. */
-    RESET_POLICIES("DELETE", "/cluster/policies", writes().honours(PRUNE)),
+    RESET_POLICIES("DELETE", "/cluster/policies", accepts(PRUNE)),
     /** A new session, which no node stores. */
-    SESSION("POST", "/auth/session", reads()),
+    SESSION("POST", "/auth/session", accepts()),
     /** More nodes for the demo. */
-    ADD_DEMO_NODES("POST", "/demo/nodes", writes().honours(COUNT)),
+    ADD_DEMO_NODES("POST", "/demo/nodes", accepts(COUNT)),
     /** A change of one node of the demo. */
-    CHANGE_DEMO_NODE("POST", "/demo/nodes/{name}/stop /demo/nodes/{name}/start /demo/nodes/{name}/drain", writes()),
+    CHANGE_DEMO_NODE("POST", "/demo/nodes/{name}/stop /demo/nodes/{name}/start /demo/nodes/{name}/drain", accepts()),
     /** The OpenAPI document. */
-    API_DOCUMENT("GET", "/v3/api-docs", reads().ignoresAll());
+    API_DOCUMENT("GET", "/v3/api-docs", unchecked());
 
     private static final List<HttpEndpoint> ROWS = List.of(values());
 
@@ -197,29 +190,18 @@ public enum HttpEndpoint {
      * @throws io.kadmos.problem.Problem if the handler would mislead the client
      */
     public void check(HttpServletRequest request) {
-        if (request.getQueryString() != null && !rules.isUnchecked()) {
-            new QueryCheck(this, Query.of(request)).run(request);
+        if (request.getQueryString() != null && rules.others() != ParameterRules.Others.UNCHECKED) {
+            new QueryCheck(this, Query.of(request)).run();
         }
-        if (rules.isWrite() && treatment(LEASE) != ParameterHandling.HONOURED
-                && treatment(RENEW) != ParameterHandling.HONOURED) {
+        boolean mayWrite = rules.others() == ParameterRules.Others.REFUSED && !methods.contains("GET");
+        if (mayWrite && this != RENEW_LEASE && this != RELEASE_LEASE && !rules.honoured().contains(LEASE)) {
             QueryCheck.refuseLeaseHeader(request);
         }
     }
 
     /** What this endpoint does with a parameter. */
     public ParameterHandling treatment(Parameter parameter) {
-        ParameterHandling listed = rules.listed().get(parameter);
-        if (listed != null) {
-            return listed;
-        }
-        boolean isMisspelling = ParameterNames.meant(parameter.text(), rules.spelled()).isPresent();
-        boolean isRefused = isMisspelling || this == PLAIN_POST || switch (parameter.role()) {
-            case EFFECT -> !rules.isUnchecked();
-            case TARGET -> isAdministrative();
-            case GUARD, LEASE -> rules.isWrite();
-            case HARMLESS -> false;
-        };
-        return isRefused ? ParameterHandling.REFUSED : ParameterHandling.IGNORED;
+        return QueryCheck.handling(rules, parameter.text());
     }
 
     public List<String> methods() {
@@ -232,10 +214,5 @@ public enum HttpEndpoint {
 
     ParameterRules rules() {
         return rules;
-    }
-
-    boolean isAdministrative() {
-        String route = routes.getFirst();
-        return route.startsWith("/cluster") || route.startsWith("/auth") || route.startsWith("/demo");
     }
 }

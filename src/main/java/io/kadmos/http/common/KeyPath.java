@@ -1,7 +1,7 @@
 package io.kadmos.http.common;
 
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.format.KeyNames;
@@ -46,33 +46,13 @@ public record KeyPath(String prefix, KeyNames names) {
         if (!rawPath.startsWith(prefix)) {
             throw bad("the path must begin with " + prefix);
         }
-        return names.of(decode(rawPath, prefix.length()));
-    }
-
-    private static byte[] decode(String raw, int from) {
-        byte[] decoded = new byte[raw.length() - from];
-        int length = 0;
-        for (int i = from; i < raw.length(); i++) {
-            char c = raw.charAt(i);
-            if (c == '%') {
-                decoded[length++] = (byte) hexByte(raw, i + 1);
-                i += 2;
-            } else if (c < 0x100) {
-                decoded[length++] = (byte) c;
-            } else {
-                throw bad("non-ASCII characters in a key must be percent-encoded as UTF-8");
-            }
-        }
-        return Arrays.copyOf(decoded, length);
-    }
-
-    private static int hexByte(String raw, int from) {
-        int high = from + 1 < raw.length() ? Character.digit(raw.charAt(from), 16) : -1;
-        int low = high < 0 ? -1 : Character.digit(raw.charAt(from + 1), 16);
-        if (low < 0) {
+        if (PercentEncoding.isBroken(rawPath)) {
             throw bad("a percent sign must be followed by two hexadecimal digits");
         }
-        return high << 4 | low;
+        if (!StandardCharsets.ISO_8859_1.newEncoder().canEncode(rawPath)) {
+            throw bad("non-ASCII characters in a key must be percent-encoded as UTF-8");
+        }
+        return names.of(PercentEncoding.decode(rawPath.substring(prefix.length())));
     }
 
     private static Problem bad(String detail) {

@@ -10,106 +10,89 @@ import java.util.stream.Collectors;
 public enum Parameter {
 
     /** {@code ?ttl}. */
-    TTL("ttl", Role.EFFECT),
+    TTL("ttl"),
     /** {@code ?initialTtl}. */
-    INITIAL_TTL("initialTtl", Role.EFFECT),
+    INITIAL_TTL("initialTtl"),
     /** {@code ?add}. */
-    ADD("add", Role.EFFECT),
+    ADD("add"),
     /** {@code ?append}. */
-    APPEND("append", Role.EFFECT),
+    APPEND("append"),
     /** {@code ?touch}. */
-    TOUCH("touch", Role.EFFECT),
+    TOUCH("touch"),
     /** {@code ?wait}. */
-    WAIT("wait", Role.EFFECT),
+    WAIT("wait"),
     /** {@code ?follow}. */
-    FOLLOW("follow", Role.EFFECT),
+    FOLLOW("follow"),
     /** {@code ?values}. */
-    VALUES("values", Role.EFFECT),
+    VALUES("values"),
     /** {@code ?since}. */
-    SINCE("since", Role.EFFECT),
+    SINCE("since"),
     /** {@code ?prefix}. */
-    PREFIX("prefix", Role.EFFECT),
+    PREFIX("prefix"),
     /** {@code ?after}. */
-    AFTER("after", Role.EFFECT),
+    AFTER("after"),
     /** {@code ?delimiter}. */
-    DELIMITER("delimiter", Role.EFFECT),
+    DELIMITER("delimiter"),
     /** {@code ?limit}. */
-    LIMIT("limit", Role.EFFECT),
+    LIMIT("limit"),
     /** {@code ?existing}. */
-    EXISTING("existing", Role.EFFECT),
+    EXISTING("existing"),
     /** {@code ?partial}. */
-    PARTIAL("partial", Role.EFFECT),
+    PARTIAL("partial"),
     /** {@code ?confirm}. */
-    CONFIRM("confirm", Role.EFFECT),
+    CONFIRM("confirm"),
     /** {@code ?node}. */
-    NODE("node", Role.TARGET),
+    NODE("node"),
     /** {@code ?key}. */
-    KEY("key", Role.TARGET),
+    KEY("key"),
     /** {@code ?lockKey}. */
-    LOCK_KEY("lockKey", Role.GUARD),
+    LOCK_KEY("lockKey"),
     /** {@code ?ID}. */
-    HOLDER_ID("ID", Role.GUARD),
+    HOLDER_ID("ID"),
     /** {@code ?lease}. */
-    LEASE("lease", Role.LEASE),
+    LEASE("lease"),
     /** {@code ?renew}. */
-    RENEW("renew", Role.LEASE),
+    RENEW("renew"),
     /** {@code ?unlock}. */
-    UNLOCK("unlock", Role.LEASE),
+    UNLOCK("unlock"),
     /** {@code ?consistency}. */
-    CONSISTENCY("consistency", Role.HARMLESS),
-    /** {@code ?before}, which version 0.5.0 ignores on every route. */
-    BEFORE("before", Role.HARMLESS),
-    /** {@code ?lock}, which version 0.6.0 ignores on every route except a POST without a function. */
-    LOCK("lock", Role.HARMLESS),
+    CONSISTENCY("consistency"),
+    /** {@code ?before}. */
+    BEFORE("before"),
+    /** {@code ?lock}. */
+    LOCK("lock"),
     /** {@code ?initial}. */
-    INITIAL("initial", Role.HARMLESS),
+    INITIAL("initial"),
     /** {@code ?keepEncoded}. */
-    KEEP_ENCODED("keepEncoded", Role.HARMLESS),
+    KEEP_ENCODED("keepEncoded"),
     /** {@code ?reset}. */
-    RESET("reset", Role.HARMLESS),
+    RESET("reset"),
     /** {@code ?lastEventId}. */
-    LAST_EVENT_ID("lastEventId", Role.HARMLESS),
+    LAST_EVENT_ID("lastEventId"),
     /** {@code ?includeCaches}. */
-    INCLUDE_CACHES("includeCaches", Role.HARMLESS),
+    INCLUDE_CACHES("includeCaches"),
     /** {@code ?reportConsistency}. */
-    REPORT_CONSISTENCY("reportConsistency", Role.HARMLESS),
+    REPORT_CONSISTENCY("reportConsistency"),
+    /** {@code ?allowSelf}. */
+    ALLOW_SELF("allowSelf"),
     /** {@code ?prune}. */
-    PRUNE("prune", Role.HARMLESS),
+    PRUNE("prune"),
     /** {@code ?replaceFiles}. */
-    REPLACE_FILES("replaceFiles", Role.HARMLESS),
+    REPLACE_FILES("replaceFiles"),
     /** {@code ?id}. */
-    ID("id", Role.HARMLESS),
+    ID("id"),
     /** {@code ?from}. */
-    FROM("from", Role.HARMLESS),
+    FROM("from"),
     /** {@code ?count}. */
-    COUNT("count", Role.HARMLESS);
+    COUNT("count");
 
     private static final Map<String, Parameter> BY_NAME = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(Parameter::text, Function.identity()));
 
     private final String text;
-    private final Role role;
 
-    /** Decides what an endpoint does with a parameter that its row does not list. */
-    enum Role {
-        /** Changes what an operation does, and is refused. */
-        EFFECT,
-        /**
-         * Is refused by administrative routes, which would otherwise act on this node or on all keys. Clients of other
-         * routes use these names for their own purposes.
-         */
-        TARGET,
-        /** Names a lock or its holder. A write refuses the two together. */
-        GUARD,
-        /** Is refused by a write if the value is a lease, because the write would go on after the lease has ended. */
-        LEASE,
-        /** Is ignored. */
-        HARMLESS
-    }
-
-    Parameter(String text, Role role) {
+    Parameter(String text) {
         this.text = text;
-        this.role = role;
     }
 
     static Optional<Parameter> named(String name) {
@@ -119,9 +102,5 @@ public enum Parameter {
     /** The name in a query. */
     public String text() {
         return text;
-    }
-
-    Role role() {
-        return role;
     }
 }

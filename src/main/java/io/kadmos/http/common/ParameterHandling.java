@@ -4,7 +4,7 @@ package io.kadmos.http.common;
 public enum ParameterHandling {
     /** The handler reads the parameter. */
     HONOURED,
-    /** The request gets 400 if the parameter asks for something, which {@code lockKey} alone does not. */
+    /** The request gets 400. */
     REFUSED,
     /** The parameter has no effect. */
     IGNORED

@@ -3,16 +3,17 @@ package io.kadmos.http.common;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a percent-encoded path or query is UTF-8. A decoder that substitutes replacement characters would map
+ * Decodes a path or query, and checks that it is UTF-8. A decoder that substitutes replacement characters would map
  * different requests to the same one. Stateless.
  */
 public final class PercentEncoding {
 
-    private static final int HEX = 16;
     private static final Pattern BROKEN = Pattern.compile("%(?![0-9A-Fa-f]{2})");
 
     private PercentEncoding() {}
@@ -23,7 +24,7 @@ public final class PercentEncoding {
             return true;
         }
         try {
-            StandardCharsets.UTF_8.newDecoder().decode(decode(raw));
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(decode(raw)));
             return true;
         } catch (CharacterCodingException e) {
             return false;
@@ -44,20 +45,19 @@ public final class PercentEncoding {
         return true;
     }
 
-    private static ByteBuffer decode(String raw) {
-        byte[] given = raw.getBytes(StandardCharsets.ISO_8859_1);
-        ByteBuffer decoded = ByteBuffer.allocate(given.length);
-        for (int i = 0; i < given.length; i++) {
-            int escaped = given[i] == '%' ? escaped(given, i + 1) : -1;
-            decoded.put(escaped < 0 ? given[i] : (byte) escaped);
-            i += escaped < 0 ? 0 : 2;
+    /** The bytes of a raw text, which has one character per byte. A percent sign that begins no escape is itself. */
+    static byte[] decode(String raw) {
+        byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
+        int length = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            if (bytes[i] == '%' && i + 2 < bytes.length && HexFormat.isHexDigit(bytes[i + 1])
+                    && HexFormat.isHexDigit(bytes[i + 2])) {
+                bytes[length++] = (byte) HexFormat.fromHexDigits(raw, i + 1, i + 3);
+                i += 2;
+            } else {
+                bytes[length++] = bytes[i];
+            }
         }
-        return decoded.flip();
-    }
-
-    private static int escaped(byte[] given, int from) {
-        int high = from + 1 < given.length ? Character.digit(given[from], HEX) : -1;
-        int low = high < 0 ? -1 : Character.digit(given[from + 1], HEX);
-        return low < 0 ? -1 : high * HEX + low;
+        return Arrays.copyOf(bytes, length);
     }
 }

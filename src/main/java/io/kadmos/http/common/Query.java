@@ -37,7 +37,7 @@ public record Query(@Nullable String raw) {
         return names().contains(parameter.text());
     }
 
-    /** Whether the query names a lock and its holder. Either one alone asks for nothing. */
+    /** Whether the query names a lock and its holder. Terraform also sends either one alone. */
     public boolean hasGuard() {
         return has(Parameter.LOCK_KEY) && has(Parameter.HOLDER_ID);
     }
@@ -49,23 +49,6 @@ public record Query(@Nullable String raw) {
      */
     public Optional<String> once(Parameter parameter) {
         return once(parameter.text());
-    }
-
-    /** The values of a parameter, in order. A value that cannot be decoded is returned as it was sent. */
-    List<String> all(String name) {
-        return raw == null
-                ? List.of()
-                : Stream.of(raw.split("&")).filter(pair -> name(pair).equals(name))
-                        .map(pair -> pair.contains("=") ? decodeLeniently(pair.substring(pair.indexOf('=') + 1)) : "")
-                        .toList();
-    }
-
-    private static String decodeLeniently(String text) {
-        try {
-            return decode(text);
-        } catch (Problem _) { // the parameter may be one that the request ignores
-            return text;
-        }
     }
 
     Optional<String> once(String name) {

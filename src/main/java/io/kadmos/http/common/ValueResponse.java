@@ -5,9 +5,11 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
@@ -22,6 +24,8 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
 
     /** A write gets its version when it starts, and is acknowledged within the request deadline: 2 s by default. */
     private static final Duration WRITE_TIME = Duration.ofSeconds(2);
+    /** The forms of an HTTP date. Tomcat would guess another zone, or drop an offset, and so confirm a stale copy. */
+    private static final Pattern IN_GMT = Pattern.compile("\\w+, [^,]+ GMT|[^,]+:\\d\\d \\d{4}");
 
     /** A response that has the value's content encoding in {@code Content-Encoding}. */
     public ValueResponse(Value value, HttpServletRequest request, HttpServletResponse response, Instant now) {
@@ -35,12 +39,12 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
      */
     public void write(Conditions conditions, ResponseBody.Downloads downloads) throws IOException {
         boolean modified = isModified(conditions);
-        response.setHeader("Date", HttpDate.format(now));
+        setDate("Date", now);
         response.setHeader("ETag", EntityTags.of(value.version()));
         response.setHeader("Kadmos-Version", value.version().text());
         response.setHeader("Cache-Control", "no-cache");
         lastModified(conditions, modified)
-                .ifPresent(time -> response.setHeader("Last-Modified", HttpDate.format(time)));
+                .ifPresent(time -> setDate("Last-Modified", time));
         if (value.expiresAt() != null) {
             response.setHeader("Kadmos-Expires-At", value.expiresAt().toString());
         }
@@ -62,7 +66,7 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
         Tags ifMatch = conditions.ifMatch();
         boolean matches = ifMatch != null
                 ? ifMatch.match(version)
-                : date("If-Unmodified-Since").map(since -> !HttpDate.isAfter(changed, since)).orElse(true);
+                : date("If-Unmodified-Since").map(since -> !isAfter(changed, since)).orElse(true);
         if (!matches) {
             throw new Problem(Kind.PRECONDITION_FAILED,
                     "the current version does not satisfy If-Match or If-Unmodified-Since")
@@ -90,7 +94,7 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
         }
         Instant settled = changed().plus(WRITE_TIME).plusSeconds(1);
         return Optional.of(settled.isAfter(now) ? now : settled)
-                .filter(time -> !modified || HttpDate.isAfter(time, since.get()));
+                .filter(time -> !modified || isAfter(time, since.get()));
     }
 
     /** The time of the write, capped at the response time in case a clock was ahead (RFC 9110 §8.8.2.1). */
@@ -129,7 +133,23 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
 
     /** The date of a condition. Empty if the header is absent, malformed or repeated (RFC 9110 §13.1.3, §13.1.4). */
     private Optional<Instant> date(String header) {
-        List<String> values = Collections.list(request.getHeaders(header));
-        return values.size() == 1 ? HttpDate.parse(values.getFirst(), now) : Optional.empty();
+        try {
+            List<String> values = Collections.list(request.getHeaders(header));
+            return values.size() == 1 && IN_GMT.matcher(values.getFirst()).matches()
+                    ? Optional.of(Instant.ofEpochMilli(request.getDateHeader(header)))
+                    : Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Passes whole seconds, so that Tomcat finds the text in its cache. */
+    private void setDate(String header, Instant time) {
+        response.setDateHeader(header, time.truncatedTo(ChronoUnit.SECONDS).toEpochMilli());
+    }
+
+    /** Whether a change is later than the time of a header, which has whole seconds. */
+    private static boolean isAfter(Instant changed, Instant header) {
+        return changed.getEpochSecond() > header.getEpochSecond();
     }
 }

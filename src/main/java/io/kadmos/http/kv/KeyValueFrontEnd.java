@@ -110,6 +110,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         }
         service.historyOf(key).ifPresent(prefix -> exchange.response().setHeader("Kadmos-History",
                 UriUtils.encode(prefix, StandardCharsets.UTF_8).replace("%2F", "/")));
+        service.historyLimitsOf(key)
+                .ifPresent(limits -> exchange.response().setHeader("Kadmos-History-Limits", limits));
         try (Reserved<Optional<Read.Value>> found = query.once(Parameter.WAIT).isPresent()
                 ? waits.read(exchange, key, conditions)
                 : service.open(exchange.requester(), key, consistency)) {
@@ -122,13 +124,17 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
     private void transfer(Exchange exchange) throws IOException {
         HttpServletRequest request = exchange.request();
         CopyService.Transfer transfer = Destinations.of(request, paths);
-        var _ = folders.requireSingleKey(exchange, transfer.source());
         WriteOptions options = RequestHeaders.writeOptions(request,
                 Query.of(request).once(Parameter.TTL));
         Optional<Written> earlier = transfer.isMove() || transfer.source().equals(transfer.destination())
                 ? Optional.empty()
                 : attempts.ofPut(exchange.requester(), transfer.destination(), options.idempotencyKey());
-        exchange.stored(earlier.isPresent() ? earlier.get() : copies.transfer(exchange.requester(), transfer, options));
+        if (earlier.isPresent()) {
+            exchange.stored(earlier.get());
+        } else {
+            var _ = folders.requireSingleKey(exchange, transfer.source());
+            exchange.stored(copies.transfer(exchange.requester(), transfer, options));
+        }
     }
 
     private static boolean isUpdate(HttpServletRequest request) {

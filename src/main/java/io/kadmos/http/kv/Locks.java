@@ -35,8 +35,7 @@ import io.kadmos.service.value.TimeToLive;
 
 /**
  * Handles LOCK and UNLOCK as Terraform's HTTP backend sends them, which accepts only the status 200, and the renewal
- * and release of a lease. Those two use POST, because a node of version 0.4.0 would take a LOCK or UNLOCK with a new
- * parameter for a plain one. Thread-safe.
+ * and release of a lease. Those two use POST.
  */
 @Component
 record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueService values, BodyReader bodies) {
@@ -102,9 +101,8 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
         Query query = Query.of(request);
         Optional<String> renew = query.once(Parameter.RENEW);
         Optional<String> unlock = query.once(Parameter.UNLOCK);
-        if (renew.isPresent() && (unlock.isPresent() || query.once(Parameter.TTL).isEmpty())) {
-            throw new Problem(Kind.BAD_REQUEST, "a renewal must have \"ttl\" and no \"unlock\", as in"
-                    + " ?renew=LEASE&ttl=30s");
+        if (renew.isPresent() && query.once(Parameter.TTL).isEmpty()) {
+            throw new Problem(Kind.BAD_REQUEST, "a renewal must have \"ttl\", as in ?renew=LEASE&ttl=30s");
         }
         BodyRules.refuseBody(request);
         Conditions conditions = RequestHeaders.conditionsOfMutation(request);

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,6 +15,7 @@ import org.springframework.stereotype.Component;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.RangePage;
+import io.kadmos.format.Digests;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.Parameter;
@@ -72,14 +72,10 @@ public record PrefixSnapshots(KeyValueService service, LongPolls waits) {
 
     /** A hash of the keys and their versions. It omits tombstones, which replicas drop at different times. */
     private static Version tag(RangePage page) {
-        try {
-            MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            page.keys().forEach(key -> hash
-                    .update((key.name() + '\n' + key.version().text()).getBytes(StandardCharsets.UTF_8)));
-            ByteBuffer digest = ByteBuffer.wrap(hash.digest());
-            return new Version(digest.getLong(), digest.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must offer SHA-256", e);
-        }
+        MessageDigest hash = Digests.named("SHA-256");
+        page.keys().forEach(key -> hash
+                .update((key.name() + '\n' + key.version().text()).getBytes(StandardCharsets.UTF_8)));
+        ByteBuffer digest = ByteBuffer.wrap(hash.digest());
+        return new Version(digest.getLong(), digest.getLong());
     }
 }

@@ -17,7 +17,7 @@ import io.kadmos.service.CatchUpStore;
  * Converts between the resume points of one stream and its event IDs. Not thread-safe; blocks.
  *
  * <p><b>Problem.</b> A client whose streams are cut must not begin its catch-up again each time, so an ID must include
- * the cursor, which is a key. But nodes up to version 0.10.0 accept only IDs of 64 bits.
+ * the cursor, which is a key. But an ID has only 64 bits.
  *
  * <p><b>Approach.</b> The stream stores the cursors of the events that it is about to send in a catch-up record, and an
  * ID refers to one of them (see {@link ResumeToken}). A stored point is only a description: it becomes true for a

@@ -228,7 +228,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         return changes.size();
     }
 
-    /** A removal is always sent, because a node of version 0.10.0 may have sent the key ahead of the listing. */
+    /** A removal is always sent, because the client may have the key from an earlier stream. */
     private boolean isSuperseded(KeyChange change) {
         return change.kind() == KeyChange.Kind.PUT && mirror != null && mirror.willList(change.key());
     }

@@ -16,8 +16,7 @@ import io.kadmos.dht.register.WatchedKeys;
 
 /**
  * The event ID of a stream with {@code initial}: "2-", the ID of its changes without their "1-", a hash of the watched
- * keys and, until the current keys have been sent, the last of them in Base64. A node of version 0.4.0 rejects this
- * form, so it cannot resume such a stream without its missing keys.
+ * keys and, until the current keys have been sent, the last of them in Base64.
  *
  * @param changes the parsed ID of the changes
  * @param scope a hash of the watched keys, which differs when the client's permissions do

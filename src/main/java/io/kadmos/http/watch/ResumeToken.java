@@ -15,8 +15,8 @@ import io.kadmos.problem.Problem.Kind;
  * Converts between resume positions and the event IDs of one cluster. An ID is opaque to clients: "1-" and an HLC
  * timestamp as 16 hexadecimal digits.
  *
- * <p>Nodes of version 0.2.0 reject any other format, and a client may reconnect to one during an upgrade. So the
- * cluster is encoded in the timestamp itself. Resuming from an earlier position is always safe, because it only repeats
+ * <p>The cluster is encoded in the timestamp itself.
+ * Resuming from an earlier position is always safe, because it only repeats
  * events. A position is therefore rounded down, by at most 1,024 ms, until its low 26 bits equal the cluster's tag:
  *
  * <pre>
@@ -25,12 +25,11 @@ import io.kadmos.problem.Problem.Kind;
  * bits 5-0    (HLC counter)   hash of the cluster ID
  * </pre>
  *
- * <p>An ID without the marker was issued by 0.2.0 and is accepted. Such an ID has the marker by chance only if the
- * counter was between 46,464 and 46,527; its client then gets 410, as for an expired ID. One pair of clusters in 65,536
+ * <p>One pair of clusters in 65,536
  * has the same tag.
  *
- * <p>During a catch-up, an ID may refer to a point in a catch-up record instead (see {@link EventIds}). Older nodes
- * take it for an ID of 0.2.0, so it is still a timestamp before the position, by at most 5,120 ms. Another cluster does
+ * <p>During a catch-up, an ID may refer to a point in a catch-up record instead (see {@link EventIds}). Such an ID
+ * is still a timestamp before the position, by at most 5,120 ms. Another cluster does
  * not have the record, which makes a tag unnecessary:
  *
  * <pre>

@@ -54,7 +54,7 @@ public final class Streams {
         List<String> readable = principal.readable();
         WatchedKeys followed = query.keys(principal, readable);
         if (query.wantsInitial()) {
-            response.setHeader("Kadmos-Initial", "true"); // version 0.4.0 ignores the parameter, and omits this
+            response.setHeader("Kadmos-Initial", "true"); // tells a mirror that a node has responded
         }
         try {
             resumeOrReset(query, followed, mirror -> new KeyStream(parts,

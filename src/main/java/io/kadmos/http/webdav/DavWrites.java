@@ -3,7 +3,6 @@ package io.kadmos.http.webdav;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -69,9 +68,8 @@ final class DavWrites {
         Content sent = RequestBody.content(exchange.request(), null);
         String time = exchange.request().getHeader(FILE_TIME);
         String type = time == null ? sent.contentType() : withFileTime(sent.contentType(), time);
-        Optional<Written> earlier = attempts.ofPut(requester, key, options.idempotencyKey());
+        Optional<Written> earlier = attempts.ofPut(requester, key, options.idempotencyKey(), sent);
         if (earlier.isPresent()) {
-            sent.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
             exchange.stored(earlier.get());
         } else {
             requireParent(exchange, key);

@@ -203,14 +203,17 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
     }
 
     /**
-     * Under {@code /kv/}, DELETE, COPY and MOVE affect one key, but rclone would report success for the whole folder.
+     * Under {@code /kv/}, DELETE, COPY and MOVE affect one key, so their success would mislead about a whole folder.
+     * A client other than rclone may delete the marker of a folder alone, which ends an incomplete move.
      *
-     * @throws Problem if rclone names a folder that has keys
+     * @throws Problem if the key names a folder that has keys
      */
     public Key requireSingleKey(Exchange exchange, Key key) {
-        if (key.text().endsWith(SLASH) && UserAgents.isRclone(exchange.request())
+        String method = exchange.request().getMethod();
+        if (key.text().endsWith(SLASH) && (!method.equals("DELETE") || UserAgents.isRclone(exchange.request()))
                 && service.hasMembers(exchange.requester(), key)) {
-            throw new Problem(Kind.FOLDER_CONFLICT, "/kv/ cannot delete or move a whole folder; use /dav/ in the URL");
+            throw new Problem(Kind.FOLDER_CONFLICT, method + " under /kv/ affects only one key;"
+                    + " for a whole folder, the URL must have /dav/ instead");
         }
         return key;
     }

@@ -7,8 +7,11 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
@@ -24,7 +27,6 @@ import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.http.common.EntityTags;
-import io.kadmos.http.common.HttpDate;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.problem.ProxyPrefix;
 import io.kadmos.http.problem.UserAgents;
@@ -33,6 +35,8 @@ import io.kadmos.problem.Problem;
 /** Writes a 207 response (RFC 4918 §13), one key or folder at a time. Not thread-safe. */
 final class MultiStatus {
 
+    private static final DateTimeFormatter HTTP_DATE = DateTimeFormatter
+            .ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final QName RESOURCE_TYPE = dav("resourcetype");
     /** Characters that XML 1.0 cannot represent, even as references. */
     private static final Pattern NOT_XML = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\uFFFE\\uFFFF]");
@@ -124,13 +128,13 @@ final class MultiStatus {
         if (entry instanceof Found key) {
             properties.put(RESOURCE_TYPE, "");
             properties.put(dav("getlastmodified"),
-                    HttpDate.format(Marks.parse(key.contentType()).fileTime().orElse(key.version().time())));
+                    HTTP_DATE.format(Marks.parse(key.contentType()).fileTime().orElse(key.version().time())));
             properties.put(dav("getcontentlength"), Long.toString(key.bytes()));
             properties.put(dav("getcontenttype"), Marks.parse(key.contentType()).visible());
             properties.put(dav("getetag"), EntityTags.of(key.version()));
         } else {
             properties.put(RESOURCE_TYPE, "collection");
-            properties.put(dav("getlastmodified"), HttpDate.format(now));
+            properties.put(dav("getlastmodified"), HTTP_DATE.format(now));
         }
         return properties;
     }

@@ -40,6 +40,12 @@ public final class PendingOperation<T> implements AutoCloseable {
         return new PendingOperation<>(running, () -> function.apply(await()), release);
     }
 
+    /** The same operation, whose dependents do not run on the event loop. */
+    public PendingOperation<T> endingOnOwnThread() {
+        return new PendingOperation<>(running.whenCompleteAsync((_, _) -> {}, Thread::startVirtualThread), result,
+                release);
+    }
+
     /** The same operation, with another action to run when it is closed. */
     public PendingOperation<T> onClose(Runnable action) {
         return new PendingOperation<>(running, result, () -> {

@@ -2,9 +2,12 @@ package io.kadmos.service.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +39,7 @@ import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Entry;
 import io.kadmos.service.backup.BackupLine.Header;
 import io.kadmos.service.backup.BackupLine.LargeEntry;
+import io.kadmos.service.policy.ConditionalWrite;
 import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.RetryPolicy;
 
@@ -48,10 +52,10 @@ public final class Import {
 
     /** The number of failed keys at which the import stops. */
     static final int MAX_FAILURES = 100;
+    private static final int MAX_NAMED_CONFLICTS = 10;
+    private static final Conditions IF_ABSENT = new Conditions(null, new Conditions.Tags.Any());
     /** Enough small writes to share datagrams and disk syncs. */
     static final int MAX_IN_FLIGHT = 128;
-    /** Enough that the replicas work on some groups while others wait for a sync or for the network. */
-    private static final int MAX_CONCURRENT_GROUPS = 8;
     /** The memory of a write besides its value: the key, a thread and the messages. */
     private static final int WRITE_BYTES = 8 << 10;
 
@@ -81,7 +85,13 @@ public final class Import {
      *
      * @param name of this import: a key that is written again under the same name is written once
      */
-    public record Rules(String name, Conditions conditions) {}
+    public record Rules(String name, Existing existing) {}
+
+    /** What becomes of a key that exists. */
+    public enum Existing {
+        /** It stays, and counts as a conflict if it has other content. */
+        REFUSE, KEEP, REPLACE
+    }
 
     /** What the import writes to. Callable from many threads. */
     @FunctionalInterface
@@ -93,6 +103,16 @@ public final class Import {
         /** Tries many puts of this total size at once, and returns the keys that it has created. Others may be too. */
         default Collection<Key> createAll(Map<Key, Mutation> puts, int bytes) {
             return List.of();
+        }
+
+        /** Runs a write that may replace a value, after the policy of the key has kept that value. */
+        default WriteOutcome replace(Key key, ConditionalWrite write, boolean isRepeatable) throws IOException {
+            return write.apply(Conditions.NONE);
+        }
+
+        /** Whether a key has a value with this content, which does not expire if it must be permanent. */
+        default boolean has(Key key, ContentHash content, boolean isPermanent) throws IOException {
+            return false;
         }
     }
 
@@ -117,6 +137,8 @@ public final class Import {
         private long imported;
         private long skipped;
         private long failed;
+        private long conflicts;
+        private final List<String> conflicting = new ArrayList<>();
         private @Nullable String firstFailure;
         private @Nullable End end;
 
@@ -130,6 +152,16 @@ public final class Import {
 
         public synchronized long failed() {
             return failed;
+        }
+
+        /** The number of keys that exist with other content. They count as skipped too. */
+        synchronized long conflicts() {
+            return conflicts;
+        }
+
+        /** The first of those keys. */
+        synchronized List<String> conflicting() {
+            return List.copyOf(conflicting);
         }
 
         /** The last line of the backup, if it says that the export left keys out. */
@@ -155,6 +187,12 @@ public final class Import {
             switch (ending) {
                 case Ending.Imported() -> imported++;
                 case Ending.Skipped() -> skipped++;
+                case Ending.Conflict(var key) -> {
+                    skipped++;
+                    if (++conflicts <= MAX_NAMED_CONFLICTS) {
+                        conflicting.add(key.text());
+                    }
+                }
                 case Ending.Failed(var why) -> {
                     failed++;
                     firstFailure = firstFailure == null ? why : firstFailure;
@@ -169,7 +207,7 @@ public final class Import {
     private sealed interface Result {}
 
     /** The outcome of a group: how many of its keys it has created. */
-    private record Tried(int keys, int created) implements Result {}
+    private record Tried(int keys, int created, Duration took) implements Result {}
 
     /** The outcome of one key. */
     private sealed interface Ending extends Result {
@@ -177,6 +215,8 @@ public final class Import {
         record Imported() implements Ending {}
 
         record Skipped() implements Ending {}
+
+        record Conflict(Key key) implements Ending {}
 
         record Failed(String why) implements Ending {}
 
@@ -207,8 +247,8 @@ public final class Import {
     }
 
     private void take(Result result) {
-        if (result instanceof Tried(var keys, var created)) {
-            groups.ended(keys, created);
+        if (result instanceof Tried(int keys, int created, var took)) {
+            groups.ended(keys, created, took);
         }
     }
 
@@ -228,7 +268,7 @@ public final class Import {
 
     private void add(Entry entry, Pipeline<Result> writes) throws IOException {
         int groupWeight = Math.max(ImportGroups.MAX_MEMORY_BYTES,
-                values * Body.MAX_VALUE_BYTES / MAX_CONCURRENT_GROUPS);
+                values * Body.MAX_VALUE_BYTES / groups.maxConcurrent());
         if (!groups.offer(entry, group -> writes.add(groupWeight, () -> write(group), group::complete))) {
             writes.add(weight(entry), () -> write(entry));
         }
@@ -237,7 +277,9 @@ public final class Import {
     /** Tries a group, and then writes each key that it has not created, as a retry with the same operation ID. */
     private Tried write(ImportGroups.Group group) throws IOException, InterruptedException {
         List<Entry> entries = group.await();
+        long beganNanos = System.nanoTime();
         Set<Key> created = create(entries, group.memoryBytes());
+        Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
         List<Entry> left = entries.stream().filter(entry -> !created.contains(entry.key())).toList();
         tally.countImported(entries.size() - left.size());
         try (Pipeline<Ending> writes = Pipeline.forWrites(MAX_IN_FLIGHT, _ -> {})) {
@@ -246,13 +288,13 @@ public final class Import {
             }
             writes.finish();
         }
-        return new Tried(entries.size(), entries.size() - left.size());
+        return new Tried(entries.size(), entries.size() - left.size(), took);
     }
 
     private Set<Key> create(List<Entry> entries, int bytes) {
         Map<Key, Mutation> puts = new LinkedHashMap<>();
         for (Entry entry : entries) {
-            putOf(entry).ifPresent(put -> puts.putIfAbsent(entry.key(), put));
+            putOf(entry, conditions()).ifPresent(put -> puts.putIfAbsent(entry.key(), put));
         }
         try {
             return Set.copyOf(target.createAll(puts, bytes));
@@ -285,7 +327,12 @@ public final class Import {
         ChunkLines value = new ChunkLines(lines, entry.length());
         Ending ending;
         try {
-            ending = ending(uploads.write(entry.key(), entry.length(), value, () -> commit(entry, op)), op);
+            MessageDigest sha256 = ContentHash.newDigest();
+            InputStream bytes = rules.existing() == Existing.REFUSE ? new DigestInputStream(value, sha256) : value;
+            WriteOutcome outcome = apply(entry.key(), false, conditions -> uploads.write(entry.key(), entry.length(),
+                    bytes, () -> commit(entry, op, conditions)));
+            ending = ending(outcome, entry.key(), entry.expiresAt() == null,
+                    () -> ContentHash.of(entry.contentType(), entry.contentEncoding(), sha256));
         } catch (ExpiredException _) {
             ending = new Ending.Skipped();
         } catch (Problem problem) {
@@ -304,15 +351,15 @@ public final class Import {
     }
 
     /** Runs after the last chunk, so that the duration of the upload does not extend the TTL. */
-    private Commit commit(LargeEntry entry, OpId op) {
+    private Commit commit(LargeEntry entry, OpId op, Conditions conditions) {
         Duration left = timeLeft(entry.expiresAt());
         if (left != null && !left.isPositive()) {
             throw new ExpiredException();
         }
-        return new Commit(op, rules.conditions(), entry.contentType(), entry.contentEncoding(), left);
+        return new Commit(op, conditions, entry.contentType(), entry.contentEncoding(), left);
     }
 
-    /** Abandons the upload of a value that has expired. */
+    /** Abandons the write of a value that has expired. */
     private static final class ExpiredException extends RuntimeException {
 
         private static final long serialVersionUID = 1;
@@ -333,8 +380,7 @@ public final class Import {
 
     private Ending writeWithRetries(Entry entry) throws InterruptedException {
         try {
-            return retries.retry(() -> putOf(entry).map(put -> ending(target.write(entry.key(), put), put.op()))
-                    .orElseGet(Ending.Skipped::new));
+            return retries.retry(() -> writeOnce(entry));
         } catch (Problem problem) {
             if (problem.isDenial()) {
                 throw problem;
@@ -343,26 +389,58 @@ public final class Import {
         }
     }
 
+    private Ending writeOnce(Entry entry) {
+        try {
+            if (putOf(entry, conditions()).isEmpty()) { // before the old value is archived
+                return new Ending.Skipped();
+            }
+            WriteOutcome outcome = apply(entry.key(), true, writeOf(entry));
+            return ending(outcome, entry.key(), entry.expiresAt() == null, () -> ContentHash.of(entry.body()));
+        } catch (ExpiredException _) {
+            return new Ending.Skipped();
+        } catch (IOException e) {
+            return new Ending.Failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Copies of unchanged values, as from a repeated restore, would push the replaced ones out of a history. */
+    private ConditionalWrite writeOf(Entry entry) {
+        return ConditionalWrite.restoring(entry.body(), entry.expiresAt(),
+                conditions -> target.write(entry.key(), putOf(entry, conditions).orElseThrow(ExpiredException::new)));
+    }
+
+    private WriteOutcome apply(Key key, boolean isRepeatable, ConditionalWrite write) throws IOException {
+        return rules.existing() == Existing.REPLACE ? target.replace(key, write, isRepeatable) : write.apply(IF_ABSENT);
+    }
+
+    private Conditions conditions() {
+        return rules.existing() == Existing.REPLACE ? Conditions.NONE : IF_ABSENT;
+    }
+
     /** The mutation that writes an entry now; empty if the entry has expired. */
-    private Optional<Mutation> putOf(Entry entry) {
+    private Optional<Mutation> putOf(Entry entry, Conditions conditions) {
         Duration left = timeLeft(entry.expiresAt());
         return left != null && !left.isPositive()
                 ? Optional.empty()
                 : Optional.of(
-                        new Mutation(operationOf(entry.key()), rules.conditions(), new Effect.Put(entry.body(), left)));
+                        new Mutation(operationOf(entry.key()), conditions, new Effect.Put(entry.body(), left)));
     }
 
     private OpId operationOf(Key key) {
         return OperationIds.hash(rules.name(), "IMPORT", key);
     }
 
-    private static Ending ending(WriteOutcome outcome, OpId op) {
+    private Ending ending(WriteOutcome outcome, Key key, boolean isPermanent, Supplier<ContentHash> content)
+            throws IOException {
         return switch (outcome) {
             case Written _ -> new Ending.Imported();
-            case PreconditionFailed _ -> new Ending.Skipped();
+            case PreconditionFailed _ ->
+                rules.existing() == Existing.REFUSE && !target.has(key, content.get(), isPermanent)
+                        ? new Ending.Conflict(key)
+                        : new Ending.Skipped();
             case Refused _ -> throw new IllegalStateException("an import must not apply an update function");
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
-            case OutcomeUnknown unknown -> throw Outcomes.unknown(op, unknown.cause(), true);
+            case OutcomeUnknown unknown -> throw Outcomes.unknown(operationOf(key), unknown.cause(), true);
         };
     }
 }

@@ -1,8 +1,10 @@
 package io.kadmos.service.backup;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,11 @@ import io.kadmos.service.backup.BackupLine.Entry;
  * A group helps only if its keys are new, and all their replicas understand groups. Otherwise it costs each key one
  * more request. While groups create less than half of their keys, most keys are therefore written singly, and only an
  * occasional group tests whether that has changed.
+ *
+ * <p>
+ * A window limits the groups in progress, so that they do not time out on a thin link (protocol.md W20). It grows while
+ * groups take hardly longer than the fastest one, and is halved when a slow group fails. Below one group, the groups
+ * become smaller.
  */
 final class ImportGroups {
 
@@ -32,7 +39,16 @@ final class ImportGroups {
     private static final long MAX_OPEN_MILLIS = 100;
     private static final int KEYS_BETWEEN_TESTS = 16 * MAX_KEYS;
 
+    /** Enough that the replicas work on some groups while others wait for a sync or for the network. */
+    private static final double MAX_WINDOW = 8;
+    private static final double MIN_WINDOW = 1.0 / 16;
+    /** A group that takes this much longer than the fastest one has waited behind others. */
+    private static final Duration QUEUED = Duration.ofMillis(500);
+
     private @Nullable Group open;
+    /** In groups of full size. */
+    private double window = 1.0 / 4;
+    private @Nullable Duration fastest;
     private int singleKeysLeft;
     private boolean areHelping = true;
 
@@ -41,7 +57,13 @@ final class ImportGroups {
 
         private final List<Entry> entries = new ArrayList<>();
         private final CountDownLatch completed = new CountDownLatch(1);
+        /** The fraction of the full size at which this group is complete. */
+        private final double share;
         private int bytes;
+
+        private Group(double share) {
+            this.share = share;
+        }
 
         private synchronized boolean add(Entry entry) {
             if (completed.getCount() == 0) {
@@ -49,7 +71,7 @@ final class ImportGroups {
             }
             entries.add(entry);
             bytes += entry.key().length() + entry.body().value().length();
-            if (entries.size() == MAX_KEYS || bytes >= MAX_BYTES) {
+            if (entries.size() == MAX_KEYS || bytes >= MAX_BYTES * share) {
                 complete();
             }
             return true;
@@ -93,14 +115,30 @@ final class ImportGroups {
             return false;
         }
         singleKeysLeft = KEYS_BETWEEN_TESTS;
-        open = new Group();
+        open = new Group(Math.min(1, window));
         open.add(entry);
         starter.start(open);
         return true;
     }
 
-    /** Records how many of its keys a group has created. */
-    void ended(int keys, int created) {
-        areHelping = 2 * created >= keys;
+    /** How many groups may be in progress. */
+    int maxConcurrent() {
+        return Math.max(1, (int) window);
+    }
+
+    /** Records how many of its keys a group has created, and how long that took. */
+    void ended(int keys, int created, Duration took) {
+        boolean hasHelped = 2 * created >= keys;
+        boolean isSlow = took.compareTo(Objects.requireNonNullElse(fastest, hasHelped ? took : Duration.ZERO)
+                .plus(QUEUED)) > 0;
+        areHelping = hasHelped || (isSlow && window > MIN_WINDOW);
+        if (isSlow) {
+            window = hasHelped ? window : Math.max(window / 2, MIN_WINDOW);
+        } else if (hasHelped) {
+            // A request may have only a few groups, so a full one opens the window to as many as would not queue.
+            double fitting = keys == MAX_KEYS ? (double) QUEUED.toNanos() / took.toNanos() : 0;
+            window = Math.min(Math.max(window + Math.min(1, window) / 2, fitting), MAX_WINDOW);
+            fastest = fastest == null || took.compareTo(fastest) < 0 ? took : fastest;
+        }
     }
 }

@@ -34,6 +34,11 @@ public final class AccessGate {
         policies.refreshWith(this::passUpload);
     }
 
+    /** The response of a node that lacks access settings that its disk requires (protocol.md D6). */
+    public Optional<Problem> refusal() {
+        return access.refusal().map(reason -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED).withDetail(reason));
+    }
+
     /** Puts the node's copy in force without a read, and returns whether that copy is fresh. */
     public boolean tryPass() {
         boolean isFresh = access.isFresh();

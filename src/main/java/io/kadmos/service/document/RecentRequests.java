@@ -11,7 +11,7 @@ import io.kadmos.format.Json;
 
 /**
  * The idempotency records of edits. They are a field of the document's content, so an edit and its record are one
- * write. A node before version 0.9.0 ignores that field, and its edits drop it.
+ * write.
  */
 record RecentRequests(List<Json> records) {
 

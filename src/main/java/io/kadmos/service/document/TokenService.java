@@ -59,7 +59,8 @@ public final class TokenService {
     /** Without authentication, anyone could plant a token for the day on which it is turned on. */
     public void requireAuthentication() {
         if (authenticator.isEmpty()) {
-            throw new Problem(Kind.FORBIDDEN, "this node manages no tokens, because kadmos.http.auth.mode is none");
+            throw new Problem(Kind.FORBIDDEN,
+                    "this node manages no tokens, because kadmos.http.auth.mode is not token");
         }
     }
 
@@ -136,14 +137,14 @@ public final class TokenService {
     }
 
     /** Revokes the tokens with a name or a hash permanently, and returns their revocations. */
-    public Json revoke(Author author, String target) {
+    public Json revoke(Author author, String target, boolean allowsSelf) {
         AccessDocument document = editor.readReachable();
         SortedMap<String, String> names = new TreeMap<>();
         document.revoked().forEach((hash, revocation) -> names.put(hash, revocation.name()));
         authenticator.orElseThrow().fileTokens().forEach(each -> names.put(each.sha256(), each.name()));
         AccessContent.of(document).entries().forEach(each -> names.put(each.sha256(), each.name()));
         List<String> hashes = hashesOf(target, names);
-        if (hashes.contains(author.sha256)) {
+        if (hashes.contains(author.sha256) && !allowsSelf) {
             throw conflict("a token cannot revoke itself; add another admin token, and use that one");
         }
         editor.revoke(author.requester, Set.copyOf(hashes), names.getOrDefault(hashes.getFirst(), ""));

@@ -13,9 +13,9 @@ import io.kadmos.problem.Problem.Kind;
 /**
  * Admission control. Limits concurrent requests, because virtual threads impose no limit, and the memory held for
  * clients, because a few requests can hold a lot: request bodies as they arrive, and values until they are sent. A
- * request over a limit immediately gets 503 with {@code Retry-After: 1}. The exception is a large request body, which
- * waits for memory while the rest of it stays with the client. While a body is being read or a response written, only
- * its bytes count.
+ * request over a limit immediately gets 503 with {@code Retry-After: 1}. The exceptions are a page of a listing, and a
+ * large request body, which waits for memory while the rest of it stays with the client. While a body is being read or
+ * a response written, only its bytes count.
  *
  * <p>
  * A request never lacks memory for {@value #SMALL_BYTES} bytes of its body or value, so no other request can make a
@@ -140,6 +140,21 @@ public final class Admission implements MemoryBudget {
     /** The number of request bodies that wait for memory. */
     public int waiting() {
         return bodies.length();
+    }
+
+    /** Whether a large reservation of this size would succeed now. */
+    public boolean hasRoomFor(long more) {
+        return bytes.get() + more <= largeLimit();
+    }
+
+    /** Whether a large reservation of this size would succeed if nothing else were reserved. */
+    public boolean canEverHold(long size) {
+        return size <= largeLimit();
+    }
+
+    /** Whether three eighths of the budget suffice with this page, so that its values find {@link #spare} memory. */
+    public boolean hasRoomForPage(long more) {
+        return bytes.get() + more <= maxBytes / 2 - maxBytes / SHARE_OF_SMALL;
     }
 
     /** A view limited to half of the budget, for values that can be read again if they do not fit. */

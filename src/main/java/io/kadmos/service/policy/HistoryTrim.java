@@ -22,6 +22,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Found;
@@ -218,7 +219,8 @@ final class HistoryTrim {
     }
 
     private RangePage page(KeyRange range) {
-        try (Reserved<RangePage> page = store.list(Requester.NODE, new KeyRanges(List.of(range)), PAGE)) {
+        try (Reserved<RangePage> page = store.listings().list(Requester.NODE, new KeyRanges(List.of(range)), PAGE,
+                ListingDetail.METADATA)) {
             return page.get();
         }
     }

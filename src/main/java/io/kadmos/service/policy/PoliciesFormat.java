@@ -2,21 +2,19 @@ package io.kadmos.service.policy;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
+import io.kadmos.access.YamlEntries;
 import io.kadmos.access.YamlSyntax;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.UsageReport;
@@ -38,59 +36,57 @@ final class PoliciesFormat {
     private static final int MAX_QUOTED = 80;
     private static final Pattern NOT_LITERAL = Pattern.compile("^/|^\\h|\\*|%\\p{XDigit}{2}|^[\\p{Pi}\\p{Pf}]");
 
+    private final YamlEntries yaml = new YamlEntries(name -> " " + quoted(name));
     /** The line of each prefix so far. */
     private final Map<String, Integer> prefixes = new LinkedHashMap<>();
     private final List<Policy> policies = new ArrayList<>();
 
     private PoliciesFormat() {}
 
-    static Policies parse(String yaml) {
-        Node root = YamlSyntax.parse(yaml).orElseThrow(
+    static Policies parse(String text) {
+        Node root = YamlSyntax.parse(text).orElseThrow(
                 () -> new IllegalArgumentException("the file is empty; write \"policies: []\" for no policies"));
         try {
-            return parse(root);
+            return new PoliciesFormat().file(root);
         } catch (IllegalArgumentException e) {
-            throw YamlSyntax.withInvisibleCharacter(yaml, e);
+            throw YamlSyntax.withInvisibleCharacter(text, e);
         }
     }
 
-    private static Policies parse(Node root) {
-        Node list = required(root, members(root, "the file", "policies"), "policies");
+    private Policies file(Node root) {
+        yaml.requireOnly(root, "the file", List.of("policies"));
+        Node list = yaml.member(root, "policies");
         if (!(list instanceof SequenceNode entries)) {
-            throw invalid(list, "policies must be a list; write [] for no policies");
+            throw yaml.invalid(list, "policies must be a list; write [] for no policies");
         }
-        PoliciesFormat format = new PoliciesFormat();
-        entries.getValue().forEach(format::add);
-        return new Policies(format.policies);
+        entries.getValue().forEach(this::add);
+        return new Policies(policies);
     }
 
     private void add(Node node) {
-        Map<String, Node> members = members(node, "a policy", "prefix", "cache-size", "quota", "write-once", "history",
-                "default-ttl");
-        String prefix = prefix(required(node, members, "prefix"));
-        long cache = size(members.get("cache-size"), "cache-size");
-        long quota = size(members.get("quota"), "quota");
-        List<String> except = writeOnce(members.get("write-once"));
-        Node ttl = members.get("default-ttl");
-        Policy.History history = history(members.get("history"));
+        yaml.requireOnly(node, "a policy", List.of("prefix", "cache-size", "quota", "write-once", "history",
+                "default-ttl"));
+        String prefix = prefix(yaml.member(node, "prefix"));
+        long cache = size(node, "cache-size");
+        long quota = size(node, "quota");
+        List<String> except = YamlEntries.find(node, "write-once").map(this::writeOnce).orElse(null);
+        Node ttl = YamlEntries.find(node, "default-ttl").orElse(null);
+        Policy.History history = YamlEntries.find(node, "history").map(this::history).orElse(null);
         if (history != null && (cache > 0 || quota > 0 || except != null || ttl != null)) {
-            throw invalid(node, "history cannot be combined with any other option");
+            throw yaml.invalid(node, "history cannot be combined with any other option");
         }
         if (cache > 0 && (quota > 0 || except != null)) {
-            throw invalid(node, "cache-size can be combined only with default-ttl");
+            throw yaml.invalid(node, "cache-size can be combined only with default-ttl");
         }
         Duration fallback = cache > 0 ? CACHE_TTL : null;
         policies.add(new Policy(prefix, cache, quota, except, history,
                 ttl == null ? fallback : duration(ttl, "default-ttl")));
     }
 
-    private Policy.@Nullable History history(@Nullable Node node) {
-        if (node == null) {
-            return null;
-        }
-        Map<String, Node> members = members(node, "history", "prefix", "keep", "max-size");
-        Policy.History history = new Policy.History(prefix(required(node, members, "prefix")),
-                duration(required(node, members, "keep"), "keep"), size(members.get("max-size"), "max-size"));
+    private Policy.History history(Node node) {
+        yaml.requireOnly(node, "history", List.of("prefix", "keep", "max-size"));
+        Policy.History history = new Policy.History(prefix(yaml.member(node, "prefix")),
+                duration(yaml.member(node, "keep"), "keep"), size(node, "max-size"));
         policies.add(new Policy(history.prefix(), 0, 0, null, history, null));
         return history;
     }
@@ -112,22 +108,19 @@ final class PoliciesFormat {
         }
         prefixes.forEach((other, line) -> {
             if (other.startsWith(prefix) || prefix.startsWith(other)) {
-                throw invalid(node, "prefix " + prefix + " overlaps " + other + " in line " + line
+                throw yaml.invalid(node, "prefix " + prefix + " overlaps " + other + " in line " + line
                         + "; no prefix may contain another");
             }
         });
-        prefixes.put(prefix, line(node));
+        prefixes.put(prefix, YamlEntries.line(node));
         if (prefixes.size() > UsageReport.MAX_PREFIXES) {
-            throw invalid(node, "the file must have at most " + UsageReport.MAX_PREFIXES + " prefixes, including"
+            throw yaml.invalid(node, "the file must have at most " + UsageReport.MAX_PREFIXES + " prefixes, including"
                     + " history prefixes");
         }
         return prefix;
     }
 
-    private static @Nullable List<String> writeOnce(@Nullable Node node) {
-        if (node == null) {
-            return null;
-        }
+    private @Nullable List<String> writeOnce(Node node) {
         if (!(node instanceof MappingNode)) {
             return switch (text(node).toLowerCase(Locale.ROOT)) {
                 case "true", "yes", "on" -> List.of();
@@ -135,7 +128,8 @@ final class PoliciesFormat {
                 default -> throw mustBe(node, "write-once", "true, false, or like {except: [maven-metadata.xml*]}");
             };
         }
-        Node except = members(node, "write-once", "except").get("except");
+        yaml.requireOnly(node, "write-once", List.of("except"));
+        Node except = YamlEntries.find(node, "except").orElse(null);
         if (except == null) {
             return List.of();
         }
@@ -149,37 +143,19 @@ final class PoliciesFormat {
         return patterns.stream().map(PoliciesFormat::text).sorted().toList();
     }
 
-    private static long size(@Nullable Node node, String name) {
+    private long size(Node mapping, String name) {
+        Node node = YamlEntries.find(mapping, name).orElse(null);
         return node == null
                 ? 0
                 : Quantities.bytes(text(node)).filter(bytes -> bytes >= MIN_BYTES && bytes <= MAX_BYTES).orElseThrow(
                         () -> mustBe(node, name, "a size between 1KB and 32PB, such as 50GB, 1.5 GiB or 500Mi"));
     }
 
-    private static Duration duration(Node node, String name) {
+    private Duration duration(Node node, String name) {
         return Quantities.duration(text(node))
                 .filter(time -> time.compareTo(TimeToLive.MAX) <= 0 && time.toMillis() > 0)
                 .orElseThrow(() -> mustBe(node, name, "a duration of at most 10 years with a unit, such as 30m, 12h,"
                         + " 90d or 2w"));
-    }
-
-    private static Map<String, Node> members(Node node, String what, String... names) {
-        if (!(node instanceof MappingNode mapping)) {
-            throw invalid(node, what + " must be a mapping with " + String.join(", ", names));
-        }
-        Map<String, Node> members = new HashMap<>();
-        for (NodeTuple each : mapping.getValue()) {
-            if (!List.of(names).contains(text(each.getKeyNode()))) {
-                throw invalid(each.getKeyNode(), "unknown member " + quoted(each.getKeyNode()) + "; " + what
-                        + " must have only " + String.join(", ", names) + ", each followed by a colon and a space");
-            }
-            members.put(text(each.getKeyNode()), each.getValueNode());
-        }
-        return members;
-    }
-
-    private static Node required(Node mapping, Map<String, Node> members, String name) {
-        return Optional.ofNullable(members.get(name)).orElseThrow(() -> invalid(mapping, name + " is missing"));
     }
 
     private static String text(Node node) {
@@ -193,15 +169,7 @@ final class PoliciesFormat {
                 .collect(Collectors.joining("", "\"", "\""));
     }
 
-    private static IllegalArgumentException mustBe(Node node, String name, String requirement) {
-        return invalid(node, "invalid value " + quoted(node) + " for " + name + ": must be " + requirement);
-    }
-
-    private static IllegalArgumentException invalid(Node node, String cause) {
-        return new IllegalArgumentException("line " + line(node) + ": " + cause);
-    }
-
-    private static int line(Node node) {
-        return node.getStartMark().getLine() + 1;
+    private IllegalArgumentException mustBe(Node node, String name, String requirement) {
+        return yaml.invalid(node, "invalid value " + quoted(node) + " for " + name + ": must be " + requirement);
     }
 }

@@ -1,7 +1,6 @@
 package io.kadmos.service.policy;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +27,6 @@ import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.api.Content;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.TransactionPart;
@@ -167,8 +165,8 @@ public final class PolicyEnforcer {
 
     private WriteOutcome enforce(@Nullable Policy policy, ClientWrite write) throws IOException {
         WriteRules rules = WriteRules.of(policy, write);
-        if (rules.keepsExpiry() && write.change() instanceof ClientWrite.Upload(var content)) {
-            return uploadKeepingExpiry(rules, write, content);
+        if (rules.keepsExpiry() && write.change() instanceof ClientWrite.Upload) {
+            return uploadKeepingExpiry(rules, write);
         }
         rules.requireAllowed();
         if (policy != null && rules.isWriteOnce()) {
@@ -188,10 +186,9 @@ public final class PolicyEnforcer {
     }
 
     /** The marks of an upload are fixed before its commit, so it requires the key to be unchanged meanwhile. */
-    private WriteOutcome uploadKeepingExpiry(WriteRules rules, ClientWrite write, Content content) throws IOException {
-        WriteOutcome earlier = store.earlierOutcome(write);
+    private WriteOutcome uploadKeepingExpiry(WriteRules rules, ClientWrite write) throws IOException {
+        WriteOutcome earlier = store.idempotency().skipIfRepeated(write);
         if (earlier != null) {
-            content.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
             return earlier;
         }
         rules.requireAllowed();
@@ -230,6 +227,19 @@ public final class PolicyEnforcer {
             }
         }, Thread::startVirtualThread);
         return new PendingOperation<>(result, () -> PendingOperation.join(result), () -> {});
+    }
+
+    /**
+     * Runs the write of an import. No policy refuses it, but a history keeps the value that it replaces.
+     *
+     * @param isRepeatable whether the write can run again, after another one has come between
+     */
+    public WriteOutcome restore(Requester requester, Key key, ConditionalWrite write, boolean isRepeatable)
+            throws IOException {
+        Policy policy = policies.of(key);
+        return policy == null || !policy.keepsHistory()
+                ? write.apply(Conditions.NONE)
+                : history.replace(policy, requester, key, Conditions.NONE, write, isRepeatable);
     }
 
     /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */

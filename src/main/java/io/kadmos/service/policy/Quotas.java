@@ -41,10 +41,25 @@ final class Quotas {
         this.store = store;
     }
 
+    /** The repetition of a write that has succeeded reports that success, also if it would no longer fit. */
     WriteOutcome write(Policy policy, ClientWrite write) throws IOException {
         if (policy.quotaBytes() == 0) {
             return store.write(write);
         }
+        try {
+            return writeIfItFits(policy, write);
+        } catch (Problem problem) {
+            WriteOutcome earlier = problem.kind() == Kind.QUOTA_EXCEEDED
+                    ? store.idempotency().skipIfRepeated(write)
+                    : null;
+            if (earlier == null) {
+                throw problem;
+            }
+            return earlier;
+        }
+    }
+
+    private WriteOutcome writeIfItFits(Policy policy, ClientWrite write) throws IOException {
         return switch (write.change()) {
             case ClientWrite.Put(var body) -> write(policy, write, body.value().length());
             case ClientWrite.Upload(var content) -> {

@@ -2,7 +2,6 @@ package io.kadmos.service.policy;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -54,21 +53,27 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
     private static final Pattern ENDS_WITH_HASH = Pattern.compile("~[0-9a-f]{40}/$");
 
     WriteOutcome write(Policy policy, ClientWrite write) throws IOException {
-        Steps steps = new Steps(policy, write);
         if (!(write.change() instanceof ClientWrite.Delete)) {
             requireShortKey(policy, write.key());
         }
-        WriteOutcome earlier = store.earlierOutcome(write);
+        WriteOutcome earlier = store.idempotency().skipIfRepeated(write);
         if (earlier != null) {
-            if (write.change() instanceof ClientWrite.Upload(var content)) {
-                content.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
-            }
             return earlier;
         }
+        return replace(policy, write.requester(), write.key(), write.options().conditions(),
+                conditions -> store.write(write.with(conditions)), !(write.change() instanceof ClientWrite.Upload));
+    }
+
+    /**
+     * Archives the value of a key, and then runs a write on the condition that the key is unchanged.
+     *
+     * @param isRepeatable whether the write can run again, after another one has come between
+     */
+    WriteOutcome replace(Policy policy, Requester requester, Key key, Conditions conditions, ConditionalWrite write,
+            boolean isRepeatable) throws IOException {
         List<WriteOutcome> outcome = new ArrayList<>(1);
-        try (steps) {
-            new ArchivingWrite(steps, write.options().conditions(), outcome::add)
-                    .start(write.change() instanceof ClientWrite.Upload ? 1 : MAX_ATTEMPTS);
+        try (Steps steps = new Steps(policy, requester, key, write)) {
+            new ArchivingWrite(steps, conditions, outcome::add).start(isRepeatable ? MAX_ATTEMPTS : 1);
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         }
@@ -103,8 +108,9 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
      * @throws Problem if that fails
      */
     void save(Policy policy, Requester requester, Key key) {
-        try (Steps steps = new Steps(policy,
-                new ClientWrite(requester, key, ClientWrite.Kind.PUT, WriteOptions.NONE, new ClientWrite.Delete()));
+        try (Steps steps = new Steps(policy, requester, key, _ -> {
+            throw new IllegalStateException("the transaction writes the key");
+        });
                 var found = store.readLocked(requester, key)) {
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
                 if (!(outcome instanceof Written)) {
@@ -158,25 +164,29 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
         private final String folder;
         private final Duration keep;
-        private final ClientWrite write;
+        private final Requester requester;
+        private final Key key;
+        private final ConditionalWrite write;
         private Reserved<Optional<Read.Value>> found = new Reserved<>(Optional.empty(), () -> {});
 
-        Steps(Policy policy, ClientWrite write) {
-            this.folder = folder(policy, write.key());
+        Steps(Policy policy, Requester requester, Key key, ConditionalWrite write) {
+            this.requester = requester;
+            this.key = key;
+            this.folder = folder(policy, key);
             this.keep = Objects.requireNonNull(policy.history()).keep();
             this.write = write;
         }
 
         @Override
         public void read(Consumer<ReadOutcome> done) {
-            found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE);
+            found = store.read(requester, key, Consistency.LINEARIZABLE);
             done.accept(new Read(found.get()));
         }
 
         @Override
         public void archive(Read.Value value, Consumer<WriteOutcome> done) {
-            requireShortKey(folder, write.key());
-            WriteOutcome outcome = copy(value, keep);
+            requireShortKey(folder, key);
+            WriteOutcome outcome = write.restores(value) ? WriteOnce.unchanged(value) : copy(value, keep);
             done.accept(outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? copy(value, null) : outcome);
         }
 
@@ -188,8 +198,8 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
             Representation of = Representation.of(value.body());
             String type = of.marks().asPlain().stored();
-            try (InputStream bytes = large.open(write.requester(), value.body())) {
-                return store.write(new ClientWrite(write.requester(), Key.of(folder + name(value.version())),
+            try (InputStream bytes = large.open(requester, value.body())) {
+                return store.write(new ClientWrite(requester, Key.of(folder + name(value.version())),
                         ClientWrite.Kind.PUT,
                         WriteOptions.NONE.withTimeToLive(timeToLive), Manifest.isIn(value.body())
                                 ? new ClientWrite.Upload(new Content(type, of.contentEncoding(), -1, bytes))
@@ -208,9 +218,11 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
         @Override
         public void write(Conditions conditions, Consumer<WriteOutcome> done) {
+            // A new version without a copy would leave a gap in the history, in which the key seems absent.
+            Optional<Written> unchanged = found.get().filter(write::restores).map(WriteOnce::unchanged);
             close();
             try {
-                done.accept(store.write(write.with(conditions)));
+                done.accept(unchanged.isPresent() ? unchanged.get() : write.apply(conditions));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

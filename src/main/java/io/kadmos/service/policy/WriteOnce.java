@@ -18,13 +18,13 @@ import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.format.Digests;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.policy.WriteRules.NewBytes;
 import io.kadmos.service.policy.WriteRules.Present;
 import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
-import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.value.Representation;
 
@@ -40,7 +40,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
     /** Applies a put. */
     WriteOutcome write(Policy policy, WriteRules rules, ClientWrite write) throws IOException {
-        MessageDigest digest = OperationIds.sha256();
+        MessageDigest digest = Digests.named("SHA-256");
         Put put = switch (write.change()) {
             case ClientWrite.Put(var body) -> new Put(policy, rules, write, body.value().length(),
                     new DigestInputStream(new ByteArrayInputStream(body.value().array()), digest));
@@ -94,7 +94,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
         }
 
         WriteOutcome createUnlessRepeated(Conditions absent) throws IOException {
-            Written earlier = store.earlierUnchanged(write);
+            Written earlier = store.idempotency().earlierUnchanged(write);
             if (earlier == null) {
                 return create(absent);
             }
@@ -109,7 +109,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
         ReadThenWrite.Step compare(Read.Value value) throws IOException {
             readRest();
-            WriteOutcome earlier = store.earlierOutcome(write);
+            WriteOutcome earlier = store.idempotency().earlierOutcome(write);
             if (earlier != null) {
                 return _ -> earlier;
             }
@@ -123,7 +123,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
                     throw problem;
                 });
                 case WriteRules.Unchanged() -> _ -> {
-                    store.rememberUnchanged(write);
+                    store.idempotency().rememberUnchanged(write);
                     return unchanged(value);
                 };
                 case WriteRules.Rewrite rewrite -> unlessRepeated(unchanged -> rewrite(rewrite, unchanged));
@@ -133,7 +133,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
 
         /** An earlier attempt may have met its own bytes, before the key was deleted and created again. */
         private ReadThenWrite.Step unlessRepeated(ReadThenWrite.Step step) {
-            Written earlier = store.earlierUnchanged(write);
+            Written earlier = store.idempotency().earlierUnchanged(write);
             return earlier == null ? step : _ -> earlier;
         }
 
@@ -142,7 +142,7 @@ record WriteOnce(KeyOperations store, LargeValues large, Quotas quotas) {
             if (length >= 0 && length != storedLength) {
                 return false;
             }
-            MessageDigest present = OperationIds.sha256();
+            MessageDigest present = Digests.named("SHA-256");
             large.read(write.requester(), stored, 0, storedLength, present::update);
             return MessageDigest.isEqual(present.digest(), sent.getMessageDigest().digest());
         }

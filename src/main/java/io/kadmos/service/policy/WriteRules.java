@@ -153,7 +153,7 @@ record WriteRules(@Nullable Policy policy, Key key, Intent intent, @Nullable Dur
                     + " be read and deleted");
         }
         if (isWriteOnce() && (timeToLive != null || (intent == Intent.PUT && keepsExpiry))) {
-            return writeOnce(policy, "its keys cannot have a TTL");
+            return writeOnce(policy, timeToLive != null ? "its keys cannot have a TTL" : "its keys cannot be changed");
         }
         return isWriteOnce() && intent != Intent.PUT ? writeOnce(policy, "its keys cannot be updated or locked") : null;
     }

@@ -15,7 +15,7 @@ public record ClientWrite(Requester requester, Key key, Kind kind, WriteOptions 
 
     /**
      * What the client has asked for. The policies decide every kind except {@link #RENEW} and {@link #RELEASE}, because
-     * no policy may end a lease. An import skips them too: it restores values as they were, without this class.
+     * no policy may end a lease. An import restores values as they were, without this class.
      */
     public enum Kind {
 

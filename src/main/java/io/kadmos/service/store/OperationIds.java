@@ -3,12 +3,12 @@ package io.kadmos.service.store;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.format.Digests;
 
 /**
  * Gives writes their operation ids. Writes with the same Idempotency-Key, method and key get the same id, so that a
@@ -32,18 +32,9 @@ public final class OperationIds {
     public static OpId hash(String idempotencyKey, String method, Key key) {
         ByteBuffer keyBytes = ByteBuffer.allocate(key.length());
         key.writeTo(keyBytes);
-        MessageDigest sha256 = sha256();
+        MessageDigest sha256 = Digests.named("SHA-256");
         sha256.update((idempotencyKey + '\0' + method + '\0').getBytes(StandardCharsets.US_ASCII));
         ByteBuffer digest = ByteBuffer.wrap(sha256.digest(keyBytes.array()));
         return new OpId(digest.getLong(), digest.getLong());
-    }
-
-    /** A new digest. */
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

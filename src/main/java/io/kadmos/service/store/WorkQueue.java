@@ -9,6 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -42,9 +43,14 @@ public final class WorkQueue {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final long POLL_MILLIS = 100;
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+    private static final String LACKED_CAPACITY = "overloaded: the request waited too long for earlier expensive"
+            + " requests, such as large listings, transactions and batches; retry, and send fewer of them at a time";
+    private static final String LACKED_MEMORY = "overloaded: the page waited too long for memory, which other pages and"
+            + " values hold; retry, and request fewer or smaller pages at a time";
     private static final Logger LOG = LoggerFactory.getLogger("io.kadmos.http.Requests");
 
     private final WorkWindow window;
+    private final PageMemory pages;
     private final QueueListener listener;
     private final SharedTickets shared = new SharedTickets();
     private final Duration maxWait;
@@ -52,8 +58,9 @@ public final class WorkQueue {
     private final AtomicInteger waitingWrites = new AtomicInteger();
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
-    WorkQueue(WorkWindow window, QueueListener listener, GatewaySettings settings) {
+    WorkQueue(WorkWindow window, PageMemory pages, QueueListener listener, GatewaySettings settings) {
         this.window = window;
+        this.pages = pages;
         this.listener = listener;
         Duration wait = settings.requestDeadline().multipliedBy(WAIT_DEADLINES);
         this.maxWait = wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
@@ -76,9 +83,49 @@ public final class WorkQueue {
                 : new Reserved<>(requester, () -> {});
     }
 
-    /** Like {@link #enter}, for a page. It may have far fewer keys than its limit, so the caller counts its cost. */
-    Reserved<Requester> enterPage(Requester requester, Cost cost) {
-        return waits(requester, cost) ? enter(requester, cost, maxWait) : new Reserved<>(requester, () -> {});
+    /**
+     * Like {@link #enter}, for a page. It may have far fewer keys than its limit, so the caller counts its cost.
+     *
+     * @return null if the page is large, and must first {@link #awaitMemory wait for memory}
+     */
+    @Nullable Reserved<Requester> enterPageUnlessMemoryIsShort(Requester requester, Cost cost) {
+        if (!waits(requester, cost)) {
+            return new Reserved<>(requester, () -> {});
+        }
+        Ticket ticket = request(requester, cost);
+        Reserved<Requester> admitted = await(requester, ticket.admitted(), ticket::close, maxWait);
+        if (!cost.isSmall() && pages.isShort()) {
+            ticket.cancel();
+            return null;
+        }
+        return admitted;
+    }
+
+    /**
+     * Waits until there is memory for a page. All waits of a page since {@code startNanos} share one limit.
+     *
+     * @throws Problem like {@link #enter}
+     */
+    PageMemory.Turn awaitMemory(Requester requester, PageMemory.Size size, long startNanos) {
+        Duration limit = maxWait.minusNanos(System.nanoTime() - startNanos);
+        if (limit.isNegative() && requester.queueing().rule() == Rule.IF_EXPENSIVE) {
+            throw refusal(LACKED_MEMORY);
+        }
+        PageMemory.Turn turn = pages.request(clientOf(requester), size);
+        awaitTurn(requester, turn.start(), turn::close, waited -> {
+            pages.startPagesThatFit();
+            return waited.compareTo(limit) >= 0 ? LACKED_MEMORY : null;
+        });
+        return turn;
+    }
+
+    /** Like {@link #enter}, for a page that has waited for memory, and so goes before its client's new requests. */
+    Reserved<Requester> reenterPage(Requester requester, Cost cost, long startNanos) {
+        if (!waits(requester, cost)) {
+            return new Reserved<>(requester, () -> {});
+        }
+        Ticket ticket = window.request(clientOf(requester), cost, Priority.FIRST);
+        return await(requester, ticket.admitted(), ticket::close, maxWait.minusNanos(System.nanoTime() - startNanos));
     }
 
     /** Adds to the work of a client, which shows operators who causes a queue. */
@@ -104,7 +151,7 @@ public final class WorkQueue {
         }
     }
 
-    /** Like {@link #enterPage}, for a snapshot that the node takes once for all requests with an equal subject. */
+    /** Like {@link #enter}, for a snapshot that the node takes once for all requests with an equal subject. */
     Reserved<Requester> enterShared(Requester requester, Cost cost, Object subject) {
         if (!waits(requester, cost)) {
             return new Reserved<>(requester, () -> {});
@@ -188,48 +235,63 @@ public final class WorkQueue {
 
     private Reserved<Requester> await(Requester requester, CompletableFuture<Ticket> admitted,
             Runnable leave, Duration limit) {
+        awaitTurn(requester, admitted, leave, waited -> waited.compareTo(limit) >= 0
+                || (waited.compareTo(maxWait) >= 0 && window.timeWithoutProgress().compareTo(maxWait) >= 0)
+                        ? LACKED_CAPACITY
+                        : null);
+        return new Reserved<>(admitted(requester, admitted.join()), leave);
+    }
+
+    /** Runs regularly while a request waits. */
+    @FunctionalInterface
+    private interface Patience {
+
+        /** Why the request must not wait any longer; null if it may. */
+        @Nullable String refusalAfter(Duration waited);
+    }
+
+    private void awaitTurn(Requester requester, CompletableFuture<?> turn, Runnable leave, Patience patience) {
         long startNanos = System.nanoTime();
-        Reserved<Requester> entered = null;
+        boolean hasEntered = false;
         try {
-            if (!admitted.isDone()) {
+            if (!turn.isDone()) {
                 requester.queueing().connection().markWaiting();
-                awaitAdmission(requester, admitted, limit);
+                awaitAdmission(requester, turn, patience);
                 requester.permission().run();
                 var _ = requester.principal().ignoringExpiry().readable(); // throws if the token was revoked
             }
-            entered = new Reserved<>(admitted(requester, admitted.join()), leave);
-            return entered;
+            hasEntered = true;
         } finally {
-            if (entered == null) {
+            if (!hasEntered) {
                 leave.run();
             }
             left(requester, startNanos);
         }
     }
 
-    private void awaitAdmission(Requester requester, CompletableFuture<Ticket> admitted, Duration limit) {
+    private static void awaitAdmission(Requester requester, CompletableFuture<?> admitted, Patience patience) {
         Queueing queueing = requester.queueing();
         long startNanos = System.nanoTime();
         boolean isAdmitted = false;
         while (!isAdmitted) {
             isAdmitted = poll(admitted);
+            String refusal = isAdmitted
+                    ? null
+                    : patience.refusalAfter(Duration.ofNanos(System.nanoTime() - startNanos));
             if (queueing.rule() != Rule.IF_EXPENSIVE) {
                 requester.progress().run(); // the client is not the one that is slow
                 continue;
             }
-            Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
             if (queueing.connection().hasLeft()) {
                 throw refusal("the client disconnected while the request waited for earlier expensive requests");
             }
-            if (!isAdmitted && (waited.compareTo(limit) >= 0
-                    || (waited.compareTo(maxWait) >= 0 && window.timeWithoutProgress().compareTo(maxWait) >= 0))) {
-                throw refusal("overloaded: the request waited too long for earlier expensive requests, such as large"
-                        + " listings, transactions and batches; retry, and send fewer of them at a time");
+            if (refusal != null) {
+                throw refusal(refusal);
             }
         }
     }
 
-    private static boolean poll(CompletableFuture<Ticket> admitted) {
+    private static boolean poll(CompletableFuture<?> admitted) {
         try {
             admitted.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             return true;
@@ -260,7 +322,7 @@ public final class WorkQueue {
         if (waited.compareTo(longWait) >= 0 && nowNanos - dueNanos >= 0
                 && nextLogNanos.compareAndSet(dueNanos, nowNanos + LOG_INTERVAL.toNanos())) {
             LOG.info("expensive requests are waiting: millis={} waiting={} busiestClient={}", waited.toMillis(),
-                    window.waiting(),
+                    window.waiting() + pages.waiting(),
                     window.busiestClient().filter(_ -> window.waiting() > 0).orElse(clientOf(requester)));
         }
     }

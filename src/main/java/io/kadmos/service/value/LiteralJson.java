@@ -2,10 +2,10 @@ package io.kadmos.service.value;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.core.JacksonException;
@@ -37,8 +37,6 @@ public final class LiteralJson {
     /** The maximum nesting depth, because each level uses stack space. */
     static final int MAX_DEPTH = 500;
 
-    /** Some editors write it first (RFC 8259 §8.1). */
-    private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -72,17 +70,14 @@ public final class LiteralJson {
      * @return the output in UTF-8 without spaces; empty if the input is not one JSON value in UTF-8
      */
     public static Optional<Bytes> rewrite(Bytes value, BiConsumer<JsonParser, JsonGenerator> edit) {
-        byte[] bytes = value.array();
-        int start = Arrays.equals(bytes, 0, Math.min(bytes.length, BYTE_ORDER_MARK.length), BYTE_ORDER_MARK, 0,
-                BYTE_ORDER_MARK.length) ? BYTE_ORDER_MARK.length : 0;
-        Reader text = new InputStreamReader(new ByteArrayInputStream(bytes, start, bytes.length - start),
-                StandardCharsets.UTF_8.newDecoder());
-        ByteArrayOutputStream edited = new ByteArrayOutputStream(bytes.length);
-        try (JsonParser in = JSON.createParser(text); JsonGenerator out = JSON.createGenerator(edited)) {
+        ByteArrayOutputStream edited = new ByteArrayOutputStream(value.length());
+        try (InputStream bytes = JsonInput.withoutByteOrderMark(new ByteArrayInputStream(value.array()));
+                JsonParser in = JSON.createParser(new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()));
+                JsonGenerator out = JSON.createGenerator(edited)) {
             begin(in);
             edit.accept(in, out);
             end(in);
-        } catch (JacksonException _) {
+        } catch (JacksonException | IOException _) {
             return Optional.empty();
         }
         return Optional.of(Bytes.wrap(edited.toByteArray()));

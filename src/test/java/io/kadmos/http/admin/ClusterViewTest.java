@@ -56,14 +56,14 @@ final class ClusterViewTest {
             PlacementStatus placement) {
         return ClusterView.of(new NodeStatus("kadmos", Optional.empty(),
                 new NodeStatus.Self("self", Id.ofNode("kadmos", "self"), ENDPOINT, NodeState.ACTIVE), nodes, 3,
-                new NodeStatus.Slots(4096, active, moving, 17, 0), new NodeStatus.Transfers(
+                new NodeStatus.Slots(4096, active, moving, 17, 0, 0), new NodeStatus.Transfers(
                         new TransferStatus(incoming, 5, 6, 7), new TransferStatus(outgoing, 5, 6, 7), false),
-                List.of(), placement, List.of()));
+                placement, List.of(), List.of()));
     }
 
     private static NodeStatus.Peer peer(String name, NodeState state, int slots) {
         return new NodeStatus.Peer(name, Id.ofNode("kadmos", name), new DiskId(1, 2), ENDPOINT, state,
                 Optional.of(Duration.ofMillis(1)), Instant.EPOCH, slots, "test", name.equals("self"),
-                Optional.empty());
+                Optional.empty(), Optional.empty());
     }
 }

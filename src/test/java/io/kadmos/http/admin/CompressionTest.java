@@ -29,16 +29,16 @@ import io.kadmos.service.value.ValueMembers;
 final class CompressionTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"gzip", "GZIP", "deflate, gzip, br, zstd", "x-gzip", "*", "br;q=1, gzip;q=0.1",
+    @ValueSource(strings = {"gzip", "GZIP", "deflate, gzip, br, zstd", "x-gzip", "br;q=1, gzip;q=0.1",
             "gzip ; q=0.001", "identity;q=0.5, gzip;q=0.5"})
-    void compressesWhenAsked(String header) {
+    void compressesWhenAsked(String header) throws IOException {
         assertThat(Compression.isAsked(with("Accept-Encoding", header))).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "identity", "br", "gzip;q=0", "gzip;q=0.000", "gzip;q=0, *", "*;q=0", "gzip;q=high",
-            "identity, gzip;q=0.5", "gzipped"})
-    void leavesItAtPlainBytesOtherwise(String header) {
+            "identity, gzip;q=0.5", "gzipped", "*"})
+    void leavesItAtPlainBytesOtherwise(String header) throws IOException {
         assertThat(Compression.isAsked(with("Accept-Encoding", header))).isFalse();
         assertThat(Compression.isAsked(new MockHttpServletRequest())).isFalse();
     }

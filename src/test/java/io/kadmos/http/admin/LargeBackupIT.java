@@ -133,7 +133,7 @@ final class LargeBackupIT {
     }
 
     private HttpResponse<String> restore() {
-        return gateway.send("POST", "/cluster/import", String.join("\n", backup) + "\n",
+        return gateway.send("POST", "/cluster/import?existing=replace", String.join("\n", backup) + "\n",
                 "Content-Type: application/x-ndjson");
     }
 

@@ -37,10 +37,12 @@ final class QueryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"TTL=1s", "tll=1s", "tlt=1s", "ttlMs=1", "consistancy=local"})
-    void rejectsNearMissesAndIgnoresOtherNames(String query) {
-        assertThatThrownBy(() -> checkRead(query)).isInstanceOf(Problem.class).hasMessageContaining("did you mean");
-        checkRead("ttl=1s&consistency=local&&t=1&url=a&_=2&");
+    @ValueSource(strings = {"add=1", "append", "touch", "lock", "renew=a", "unlock=a", "lockkey=a", "LockKey=a",
+            "lock_key=a", "lock-key=a", "lokKey=a", "lcokKey=a", "lockKy=a", "lockKeys=a"})
+    void aReadRejectsOnlyTheFunctionsOfWritesAndAMisspeltGuard(String query) {
+        assertThatThrownBy(() -> checkRead(query)).isInstanceOf(Problem.class)
+                .hasMessageContaining('"' + query.split("=", 2)[0] + '"');
+        checkRead("ttl=1s&consistency=local&&t=1&url=a&_=2&lockKey=a&ID=b&locale=de&block=1&key=a&address=a&");
         checkRead(null);
     }
 

@@ -3,10 +3,8 @@ package io.kadmos.http.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 
@@ -16,8 +14,6 @@ import io.kadmos.service.store.OperationIds;
 
 /** Tests header parsing: content types, idempotency keys and dates. */
 final class RequestHeadersTest {
-
-    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     @ParameterizedTest
     @ValueSource(strings = {"text/plain", "text/plain;charset=utf-8", "text/plain ; charset=\"utf-8\"",
@@ -88,44 +84,6 @@ final class RequestHeadersTest {
                 .isEqualTo("3f33550b18576c0d639a83baaa3c5b5a");
         assertThat(OperationIds.hash("retry-1", "DELETE", Key.of("a")))
                 .isNotEqualTo(OperationIds.hash("retry-1", "PUT", Key.of("a")));
-    }
-
-    @Test
-    void writesAndReadsDates() {
-        Instant time = Instant.parse("1994-11-06T08:49:37.5Z");
-        assertThat(HttpDate.format(time)).isEqualTo("Sun, 06 Nov 1994 08:49:37 GMT");
-        assertThat(HttpDate.format(time.plusSeconds(4_096))).isEqualTo("Sun, 06 Nov 1994 09:57:53 GMT");
-        assertThat(HttpDate.isAfter(time, Instant.parse("1994-11-06T08:49:37Z"))).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"Sun, 06 Nov 1994 08:49:37 GMT", "Sunday, 06-Nov-94 08:49:37 GMT",
-            "Sun Nov  6 08:49:37 1994", "Sun Nov 06 08:49:37 1994", " Sun, 06 Nov 1994 08:49:37 GMT ",
-            "Mon, 06 Nov 1994 08:49:37 GMT"})
-    void readsTheThreeFormsOfDates(String date) {
-        assertThat(HttpDate.parse(date, NOW)).contains(Instant.parse("1994-11-06T08:49:37Z"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"yesterday", "", "1994-11-06T08:49:37Z", "Sun, 6 Nov 1994 08:49:37 GMT",
-            "Sun, 06 Nov 1994 08:49:37 CET", "Sun, 06 Nov 1994 08:49:37", "Sun, 31 Feb 1994 08:49:37 GMT",
-            "Sun, 06 Nov 1994 24:00:00 GMT", "Sun, 06 Nov 1994 08:49:61 GMT", "sun, 06 nov 1994 08:49:37 gmt",
-            "Sunday, 06-Nov-1994 08:49:37 GMT", "Sun Nov 6 08:49:37 1994", "Sun, 06 Nov 94 08:49:37 GMT"})
-    void takesOtherDatesForAbsent(String date) {
-        assertThat(HttpDate.parse(date, NOW)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"26,2026", "76,2076", "77,1977", "99,1999", "00,2000"})
-    void takesAYearOfTwoDigitsForAtMostFiftyAhead(String digits, int year) {
-        assertThat(HttpDate.parse("Sunday, 06-Nov-" + digits + " 08:49:37 GMT", NOW))
-                .contains(Instant.parse(year + "-11-06T08:49:37Z"));
-    }
-
-    @Test
-    void readsALeapSecond() {
-        assertThat(HttpDate.parse("Sat, 31 Dec 2016 23:59:60 GMT", NOW))
-                .contains(Instant.parse("2016-12-31T23:59:59Z"));
     }
 
     private static MockHttpServletRequest with(String header, String value) {

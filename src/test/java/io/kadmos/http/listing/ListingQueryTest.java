@@ -35,10 +35,8 @@ final class ListingQueryTest {
     @ParameterizedTest
     @CsvSource({"limit=0, limit", "limit=501, limit", "limit=-1, limit", "limit=, limit", "limit=99999999999, limit",
             "limit=\u0661, limit", "limit=1&limit=2, only once", "prefix=%00, control character",
-            "delimiter=%0A, control character", "prefx=a, did you mean", "prefix=%zz, percent-encoding",
-            "before=, must not be empty", "before, must not be empty", "before=a&before=b, only once",
-            "reverse=true, ascending", "reverse, ascending", "start=a, ?after=", "start-after=a, ?after=",
-            "startAfter=a, ?after=", "end=a, ?before=", "offset=10, ?after="})
+            "delimiter=%0A, control character", "prefix=%zz, percent-encoding",
+            "before=, must not be empty", "before, must not be empty", "before=a&before=b, only once"})
     void errorsNameTheParameter(String query, String detail) {
         assertThatThrownBy(() -> parse(query)).isInstanceOfSatisfying(Problem.class, problem -> {
             assertThat(problem.status()).isEqualTo(400);
@@ -46,38 +44,10 @@ final class ListingQueryTest {
         });
     }
 
-    @Test
-    void ignoresParametersOfOtherStoresThatAskForNothing() {
-        assertThat(parse("reverse=false&offset=0")).isEqualTo(parse(null));
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"next=a", "cursor=17", "cursor=1", "marker=a", "key-marker=a", "continuation-token=a",
-            "NextToken=a", "pageToken=a", "page_token=a", "continue=a", "starting_after=a", "$skip=10",
-            "%24skiptoken=a",
-            "page=2", "page=10", "page=b2s", "page%5Bnumber%5D=2", "page%5Bcursor%5D=a", "startIndex=11", "last=a",
-            "cursor=&cursor=a"})
-    void rejectsALaterPageOfAnotherApiUnlessAfterSelectsIt(String query) {
-        assertThatThrownBy(() -> parse(query)).hasMessageContaining("as ?after=");
-        assertThat(parse(query + "&after=a")).isEqualTo(parse("after=a"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"order=desc", "order=DESC&after=a", "sort=descending", "direction=desc", "sort=-key",
-            "sort=key,desc", "sort=key:desc", "$orderby=key+desc", "sort_order=DESCEND", "descending=true", "desc",
-            "ascending=false", "ScanIndexForward=false"})
-    void rejectsADescendingOrder(String query) {
-        assertThatThrownBy(() -> parse(query)).hasMessageContaining("ascending order");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"page=1", "page=0", "page=", "page=1&page=1", "startIndex=1", "next", "next=", "cursor=0",
-            "cursor=null", "cursor=None", "marker=undefined", "$skip=0", "order=asc", "order=", "sort=key",
-            "sort=description",
-            "sort=key&sort=-size", "sort=key,-size", "$orderby=key+asc,size+desc", "descending=false", "desc=a+note",
-            "ascending=true", "per_page=10", "sort=%zz", "other=%zz", "=a"})
-    void ignoresWhatAsksForTheFirstPageInAscendingOrder(String query) {
-        assertThat(parse(query)).isEqualTo(parse(null));
+    @ValueSource(strings = {"prefx", "befor", "consistancy", "cursor", "page", "reverse", "initial"})
+    void rejectsAnUnknownNameAndListsTheAcceptedOnes(String name) {
+        assertThatThrownBy(() -> parse(name + "=1")).hasMessageContainingAll('"' + name + '"', "prefix, after, before");
     }
 
     @Test

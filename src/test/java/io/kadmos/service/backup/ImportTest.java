@@ -260,7 +260,8 @@ final class ImportTest {
         Import.Uploads none = (_, _, _, _) -> {
             throw new AssertionError("the backup has no large values");
         };
-        return new Import(new Import.Rules("name", Conditions.NONE), target, none, new RetryPolicy(waitLimit), 4,
+        return new Import(new Import.Rules("name", Import.Existing.REPLACE), target, none, new RetryPolicy(waitLimit),
+                4,
                 InstantSource.fixed(NOW));
     }
 

@@ -75,9 +75,10 @@ final class LineReaderTest {
     }
 
     @Test
-    void transcodesSurrogatePairsAcrossBuffers() {
-        String line = "x" + "😀".repeat(4_000);
-        assertThat(next(reader(new ByteArrayInputStream(line.getBytes(UTF_16))))).isEqualTo(line);
+    void rejectsUtf16() {
+        LineReader lines = reader(new ByteArrayInputStream("{}\n{}\n".getBytes(UTF_16)));
+        assertThatThrownBy(() -> next(lines)).hasMessageContaining("must be UTF-8");
+        assertThat(next(lines)).isNull();
     }
 
     @Test
