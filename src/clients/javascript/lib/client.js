@@ -57,13 +57,13 @@ class Client {
   }
 
   /** @type {Api['keys']} */
-  async* keys(prefix = '', bounds = {}) {
-    for await (const { key } of listing(this.#cluster, prefix, bounds)) yield key;
+  async* keys(prefix, bounds = {}) {
+    for await (const { key } of listing(this.#cluster, arguments.length ? checked(prefix) : '', bounds)) yield key;
   }
 
   /** @type {Api['list']} */
-  async* list(prefix = '', bounds = {}) {
-    for await (const fields of listing(this.#cluster, prefix, bounds, 'true')) {
+  async* list(prefix, bounds = {}) {
+    for await (const fields of listing(this.#cluster, arguments.length ? checked(prefix) : '', bounds, 'true')) {
       const entry = 'value' in fields ? new Entry(fields.key, fields) : await this.get(fields.key);
       if (entry) yield entry;
     }
@@ -109,18 +109,18 @@ class Client {
   /** @type {Api['mirror']} */
   mirror(prefix, options = {}) {
     const { maxBytes = MAX_BYTES, signal } = only(options, 'maxBytes', 'signal');
-    return mirrorOf(new Feed(this.#cluster, prefix, maxBytes), entry => entry, signal);
+    return mirrorOf(new Feed(this.#cluster, checked(prefix), maxBytes), entry => entry, signal);
   }
 
   /** @type {Api['snapshot']} */
   async snapshot(prefix, options = {}) {
-    return new Snapshots(this.#cluster, prefix, only(options, 'maxBytes').maxBytes ?? MAX_BYTES).first();
+    return new Snapshots(this.#cluster, checked(prefix), only(options, 'maxBytes').maxBytes ?? MAX_BYTES).first();
   }
 
   /** @type {Api['snapshots']} */
   snapshots(prefix, options = {}) {
     const { maxBytes = MAX_BYTES, signal } = only(options, 'maxBytes', 'signal');
-    return mirrorOf(new Snapshots(this.#cluster, prefix, maxBytes), entry => entry, signal);
+    return mirrorOf(new Snapshots(this.#cluster, checked(prefix), maxBytes), entry => entry, signal);
   }
 
   close() {
@@ -128,9 +128,15 @@ class Client {
   }
 }
 
+/** A missing prefix must not select all keys. @param {string | undefined} prefix */
+function checked(prefix) {
+  if (typeof prefix !== 'string') throw invalid(`a prefix must be a string, not ${prefix}; '' selects all keys`);
+  return prefix;
+}
+
 /** A guard must not be ignored. @param {unknown[]} rest */
 function requireNoOptions(rest) {
   if (rest.length > 0) throw invalid('an update of one key has no options; a guarded update must use updateAll');
 }
 
-module.exports = { Client };
+exports.Client = Client;

@@ -52,7 +52,7 @@ class Reply {
     }
   }
 
-  /** The seconds between the heartbeats of a stream, which a node before version 0.8.0 does not announce. */
+  /** The seconds between the heartbeats of a stream. A proxy may drop the header. */
   heartbeat() {
     return Number(this.header('Kadmos-Heartbeat')?.match(/^[1-9]\d{0,3}$/) ?? 20);
   }
@@ -237,4 +237,6 @@ function tlsAdvice(message, socket) {
     ? 'the URL must begin with http:// if the port does not use TLS' : undefined;
 }
 
-module.exports = { Broken, Node, Reply };
+exports.Broken = Broken;
+exports.Node = Node;
+exports.Reply = Reply;

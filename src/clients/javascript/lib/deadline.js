@@ -27,4 +27,5 @@ class Deadline {
 /** Ends early if the signal aborts. @type {(seconds: number, signal?: AbortSignal) => Promise<void>} */
 const pause = (seconds, signal) => setTimeout(seconds * 1000, undefined, { signal }).catch(() => {});
 
-module.exports = { Deadline, pause };
+exports.Deadline = Deadline;
+exports.pause = pause;

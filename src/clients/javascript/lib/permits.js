@@ -72,4 +72,4 @@ class Permits {
   }
 }
 
-module.exports = { Permits };
+exports.Permits = Permits;

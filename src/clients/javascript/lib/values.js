@@ -9,6 +9,7 @@ const { KadmosError, invalid } = require('./errors.js');
 /** @typedef {Record<string, any>} Json */
 
 const MAX_SHOWN_BYTES = 100;
+const NEVER_EMPTY = ['ifMatch', 'ttl', 'initialTtl', 'guard'];
 const DECOMPRESSORS = new Map([['gzip', unzipSync], ['x-gzip', unzipSync], ['deflate', inflateSync],
   ['br', brotliDecompressSync]]);
 
@@ -104,13 +105,20 @@ function duration(seconds, name = 'ttl') {
 }
 
 /**
- * Rejects unknown options, because a guard or a condition must not be ignored.
+ * Rejects unknown options and missing values, because a guard, a condition or a TTL must not be ignored.
  * @type {<T extends object>(options: T, ...names: (keyof T & string)[]) => T}
  */
 function only(options, ...names) {
   const unknown = typeof options === 'object' && options !== null
     ? Object.keys(options).find(name => !names.some(known => known === name)) : `"${options}"`;
   if (unknown) throw invalid(`the options must be an object with only ${names.join(', ')}, not ${unknown}`);
+  const given = /** @type {Json} */ (options);
+  const empty = NEVER_EMPTY.find(name => name in given && (given[name] ?? '') === ''
+    && !(name === 'ifMatch' && given.ifMatch === undefined && given.ifAbsent));
+  if (empty) {
+    throw invalid(`${empty} must have a value or be omitted, not ${JSON.stringify(given[empty])}`
+      + (empty === 'ifMatch' ? '; for an entry that may be absent, add ifAbsent' : ''));
+  }
   return options;
 }
 
@@ -137,6 +145,13 @@ function keyPath(key, parameters = {}) {
 /** @type {(parameters: Json) => string} */
 const prefixPath = parameters => `/kv/?${query(parameters)}`;
 
-module.exports = {
-  Entry, contentTypeOf, decompressed, duration, encodeKey, keyPath, only, prefixPath, textOf, toBytes,
-};
+exports.Entry = Entry;
+exports.contentTypeOf = contentTypeOf;
+exports.decompressed = decompressed;
+exports.duration = duration;
+exports.encodeKey = encodeKey;
+exports.keyPath = keyPath;
+exports.only = only;
+exports.prefixPath = prefixPath;
+exports.textOf = textOf;
+exports.toBytes = toBytes;

@@ -59,7 +59,7 @@ class Response(http.client.HTTPResponse):
         return parsed if isinstance(parsed, dict) else {}
 
     def heartbeat(self) -> int:
-        """The seconds between the heartbeats of a stream, which a node before version 0.8.0 does not announce."""
+        """The seconds between the heartbeats of a stream. A proxy may drop the header."""
         seconds = self.headers.get("Kadmos-Heartbeat", "")
         return int(seconds) if re.fullmatch("[1-9][0-9]{0,3}", seconds) else 20
 

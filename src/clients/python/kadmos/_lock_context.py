@@ -10,7 +10,7 @@ from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from functools import partial, wraps
 from types import FrameType
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from ._errors import invalid
 from ._holder import Holder, current_owner, running_loop
@@ -20,15 +20,14 @@ T = TypeVar("T")
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-class LockContext(Generic[T]):
+class LockContext:
     """Acquires the lock anew for each block or call. Threads and tasks can share it."""
 
-    def __init__(self, new_holder: Callable[[], Holder], view: Callable[[Lock], T]) -> None:
+    def __init__(self, new_holder: Callable[[], Holder]) -> None:
         self._new_holder = new_holder
-        self._view = view
         self._holders: list[Holder] = []  # more than one only if a block continues after its lock was lost
 
-    def __enter__(self) -> T:
+    def __enter__(self) -> Lock:
         holder = self._new_holder()
         try:
             holder.begin(sys._getframe(1), blocks_thread=True)
@@ -37,12 +36,12 @@ class LockContext(Generic[T]):
             holder.end()
             raise
         self._holders.append(holder)
-        return self._view(lock)
+        return lock
 
     def __exit__(self, kind: type[BaseException] | None, *error: object) -> None:
         self._leave(sys._getframe(1)).release(has_failed=kind is not None)
 
-    async def __aenter__(self) -> T:
+    async def __aenter__(self) -> Lock:
         from asyncio import wrap_future
 
         holder, acquired = self._new_holder(), None
@@ -57,7 +56,7 @@ class LockContext(Generic[T]):
                 _in_thread(partial(_release_if_granted, holder, acquired), is_release=True)
             raise
         self._holders.append(holder)
-        return self._view(lock)
+        return lock
 
     async def __aexit__(self, kind: type[BaseException] | None, *error: object) -> None:
         from asyncio import wrap_future
@@ -76,10 +75,10 @@ class LockContext(Generic[T]):
     def __call__(self, function: F) -> F:
         """Holds the lock while the body of a function, a coroutine or a generator runs."""
         protect = _protector_of(function) or _protector_of(type(function).__call__) or _protect_function
-        return cast(F, wraps(function)(protect(partial(LockContext, self._new_holder, self._view), function)))
+        return cast(F, wraps(function)(protect(partial(LockContext, self._new_holder), function)))
 
 
-Locked = Callable[[], LockContext[Any]]
+Locked = Callable[[], LockContext]
 Function = Callable[..., Any]
 
 

@@ -8,6 +8,7 @@ import math
 import re
 from dataclasses import dataclass
 from datetime import datetime
+from enum import Enum
 from typing import Any, Union
 from urllib.parse import quote, urlencode
 
@@ -16,6 +17,14 @@ from ._errors import KadmosError, failure, invalid
 Value = Union[str, bytes, bytearray, memoryview]
 Json = dict[str, Any]
 MAX_SHOWN_BYTES = 100
+
+
+class _Default(Enum):
+    OMITTED = "omitted"
+
+
+OMITTED: Any = _Default.OMITTED
+"""The default of an option that must not be None, because a missing ETag, TTL or lock would silently turn it off."""
 
 
 @dataclass(frozen=True)
@@ -93,8 +102,8 @@ def content_type_of(value: Value) -> str:
     return "text/plain;charset=utf-8" if isinstance(value, str) else "application/octet-stream"
 
 
-def duration(seconds: float | None, name: str = "ttl") -> str | None:
-    if seconds is None:
+def duration(seconds: float, name: str = "ttl") -> str | None:
+    if seconds is OMITTED:
         return None
     if not isinstance(seconds, (int, float)) or not 0 < seconds < math.inf:
         raise invalid(f"{name} must be a positive number of seconds, not {seconds!r}")
@@ -102,7 +111,9 @@ def duration(seconds: float | None, name: str = "ttl") -> str | None:
 
 
 def condition(if_match: str | None, if_absent: bool) -> Json:
-    return present(ifMatch=if_match, ifNoneMatch="*" if if_absent else None)
+    if not if_match and not (if_match is None and if_absent):
+        raise invalid(f"if_match must be an ETag, not {if_match!r}; for an entry that may be absent, add if_absent")
+    return present(ifMatch=None if if_match is OMITTED else if_match, ifNoneMatch="*" if if_absent else None)
 
 
 def present(**fields: object) -> Json:

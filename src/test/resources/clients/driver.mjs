@@ -29,10 +29,10 @@ async function serve(guard) {
 const run = (guard, command, key, a, b) => ({
   'get': async () => show(await db.get(key)),
   'get-hex': async () => hex((await db.get(key)).value),
-  'put': () => db.put(key, a, { ifMatch: b }),
+  'put': () => db.put(key, a, b && { ifMatch: b }),
   'put-hex': () => db.put(key, Buffer.from(a, 'hex'), { ttl: 3600, contentType: b }),
   'create': () => db.put(key, a, { ifAbsent: true }),
-  'delete': () => db.delete(key, { ifMatch: a }).then(() => 'ok'),
+  'delete': () => db.delete(key, a && { ifMatch: a }).then(() => 'ok'),
   'add': () => db.add(key, BigInt(a), { initialTtl: 3600 }),
   'keys': () => join(db.keys(key, { after: a, before: b }), String),
   'list': () => join(db.list(key, { after: a, before: b }), show),
@@ -42,9 +42,35 @@ const run = (guard, command, key, a, b) => ({
   'move': async () => (await db.updateAll([key, a], async values => {
     await null;
     values.set(a, (values.get(a) ?? '') + values.get(key)).delete(key);
-  }, { guard })).get(a),
+  }, guard && { guard })).get(a),
   'transact': async () => join(
-    await db.transact([{ check: b, ifAbsent: true }, { put: key, value: a }, { get: key }, { get: b }], { guard }), show),
+    await db.transact([{ check: b, ifAbsent: true }, { put: key, value: a }, { get: key }, { get: b }],
+      guard && { guard }), show),
+  'put-unchanged': async () => {
+    const entry = await db.get(key);
+    return db.put(key, a, { ifMatch: entry?.etag, ifAbsent: !entry });
+  },
+  'accepted-empty-options': async () => (await Promise.all([
+    () => db.put(key, 'x', { ifMatch: undefined }),
+    () => db.put(key, 'x', { ifMatch: null }),
+    () => db.put(key, 'x', { ifMatch: '' }),
+    () => db.put(key, 'x', { ttl: undefined }),
+    () => db.delete(key, { ifMatch: undefined }),
+    () => db.add(key, 1, { initialTtl: undefined }),
+    () => db.transact([{ put: key, value: 'x', ifMatch: undefined }]),
+    () => db.transact([{ put: key, value: 'x', ttl: undefined }]),
+    () => db.transact([{ delete: key, ifMatch: undefined }]),
+    () => db.transact([{ delete: key }], { guard: undefined }),
+    () => db.updateAll([key], values => values.clear(), { guard: undefined }),
+    () => db.lock(`${key}-lock`, undefined, () => {}),
+    () => db.keys(undefined).next(),
+    () => db.list(undefined).next(),
+    () => db.snapshot(undefined),
+    () => db.snapshots(undefined).next(),
+    () => db.mirror(undefined).next(),
+  ].map((call, index) => Promise.resolve().then(call)
+    .then(() => [index], error => error.status === 0 && /must/.test(error.message) ? [] : [index]))))
+    .flat().join(' ') || 'none',
   'lock': () => lock(key, Number(a), b),
   'lock-with': () => lock(key, 3600, b, a),
   'update-lock': () => guard.update(key).then(() => 'ok'),

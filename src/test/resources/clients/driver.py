@@ -32,23 +32,25 @@ def run(guard, command, key=None, a=None, b=None):
 
     def transact():
         operations = [kadmos.Check(b, if_absent=True), kadmos.Put(key, a), kadmos.Get(key), kadmos.Get(b)]
-        return " ".join(map(show, db.transact(operations, guard=guard)))
+        return " ".join(map(show, db.transact(operations, **given(guard=guard))))
 
     commands = {
         "get": lambda: show(db.get(key)),
         "get-hex": lambda: db.get(key).value.hex(),
-        "put": lambda: db.put(key, a, if_match=b),
+        "put": lambda: db.put(key, a, **given(if_match=b)),
         "put-hex": lambda: db.put(key, bytes.fromhex(a), ttl=3600, content_type=b),
         "create": lambda: db.put(key, a, if_absent=True),
-        "delete": lambda: db.delete(key, if_match=a) or "ok",
+        "delete": lambda: db.delete(key, **given(if_match=a)) or "ok",
         "add": lambda: db.add(key, int(a), initial_ttl=3600),
         "keys": lambda: " ".join(db.keys(key, after=a, before=b)),
         "list": lambda: " ".join(map(show, db.list(key, after=a, before=b))),
         "append": lambda: db.update(key, lambda old: (old or "") + a),
         "append-hex": lambda: db.update_bytes(key, lambda old: old + bytes.fromhex(a)).hex(),
         "return-nothing": lambda: db.update(key, lambda old: None),
-        "move": lambda: db.update_all([key, a], move, guard=guard)[a],
+        "move": lambda: db.update_all([key, a], move, **given(guard=guard))[a],
         "transact": transact,
+        "accepted-empty-options": lambda: accepted_empty_options(key),
+        "put-unchanged": lambda: put_unchanged(key, a),
         "lock": lambda: lock(key, int(a), b and int(b)),
         "lock-with": lambda: lock(key, 3600, b and int(b), a),
         "update-lock": lambda: guard.update(key) or "ok",
@@ -79,6 +81,43 @@ def run(guard, command, key=None, a=None, b=None):
         "join": lambda: sum(call.exception() is None for call in started),
     }
     return commands[command]()
+
+
+def given(**options):
+    return {name: value for name, value in options.items() if value is not None}
+
+
+def put_unchanged(key, value):
+    entry = db.get(key)
+    return db.put(key, value, if_match=entry and entry.etag, if_absent=not entry)
+
+
+def accepted_empty_options(key):
+    calls = [
+        lambda: db.put(key, "x", if_match=None),
+        lambda: db.put(key, "x", if_match=""),
+        lambda: db.put(key, "x", ttl=None),
+        lambda: db.delete(key, if_match=None),
+        lambda: db.add(key, initial_ttl=None),
+        lambda: db.transact([kadmos.Put(key, "x", if_match=None)]),
+        lambda: db.transact([kadmos.Put(key, "x", ttl=None)]),
+        lambda: db.transact([kadmos.Delete(key, if_match=None)]),
+        lambda: db.transact([kadmos.Delete(key)], guard=None),
+        lambda: db.update_all([key], dict.clear, guard=None),
+        lambda: db.lock(key + "-lock", None).__enter__(),
+        lambda: list(db.keys(None)),
+        lambda: db.snapshot(None),
+        lambda: next(db.mirror(None)),
+    ]
+    return " ".join(str(index) for index, call in enumerate(calls) if not is_refused_locally(call)) or "none"
+
+
+def is_refused_locally(call):
+    try:
+        call()
+    except kadmos.KadmosError as error:
+        return error.status == 0 and "must" in str(error)
+    return False
 
 
 def show(entry):

@@ -55,8 +55,7 @@ class Locks(unittest.IsolatedAsyncioTestCase):
         async def async_generator():
             yield self.is_locked()
 
-        for lock in (self.lock, kadmos.lock(self.key, TTL)):
-            self.assertTrue(await lock(coroutine)())
+        self.assertTrue(await self.lock(coroutine)())
         self.assertTrue(self.lock(self.is_locked)())
         self.assertTrue(await self.lock(type("Job", (), {"__call__": coroutine})())())
         for wrap in (lambda function: function, passed_on, functools.partial):

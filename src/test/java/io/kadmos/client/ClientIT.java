@@ -131,11 +131,10 @@ final class ClientIT extends ClientScenario {
     }
 
     /** In UTF-16, the emoji would sort before the bound. */
-    @ParameterizedTest
-    @ValueSource(strings = {"before=", "ignored="})
-    void listsBetweenBoundsEvenIfTheNodeIgnoresTheUpperOne(String parameter) {
+    @Test
+    void listsBetweenBoundsInSeveralPages() {
         List.of("a", "b", "c", "d", "\uff5e", "😀").forEach(name -> other.put("range/" + name, name));
-        proxy.use(exchange -> exchange.replace("before=", "limit=2&" + parameter).forward());
+        proxy.use(exchange -> exchange.replace("before=", "limit=2&before=").forward());
         KeyRange range = KeyRange.prefix("range/").after("range/a").before("range/\uff5e");
         assertThat(client.keys(range)).containsExactly("range/b", "range/c", "range/d");
         assertThat(client.list(range).map(Entry::text)).containsExactly("b", "c", "d");

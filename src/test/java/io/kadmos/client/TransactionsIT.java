@@ -85,23 +85,6 @@ final class TransactionsIT extends ClientScenario {
     }
 
     @Test
-    void aGuardedTransactionSkipsNodesThatDoNotKnowLeases() {
-        Lock lock = other.lock("old/lock", HOUR);
-        List<Operation> write = List.of(Operation.put("old/a", "1"));
-        proxy.use(exchange -> exchange.respond(400, "application/problem+json", """
-                {"type":"/problems/bad-request","detail":"if[0]: a condition must have ifMatch or ifNoneMatch",
-                 "operation":"if[0]","outcome":"not-applied"}"""));
-        assertThat(failureOf(() -> client.transact(lock, write))).hasMessageContaining("0.6.0")
-                .returns("/client/node-too-old", KadmosException::type)
-                .returns(false, KadmosException::isOutcomeUnknown);
-        try (KadmosClient mixed = KadmosClient.connect(proxy.url(),
-                "http://127.0.0.1:" + gateway.port("local.server.port"))) {
-            mixed.transact(lock, write);
-        }
-        assertThat(other.get("old/a")).isPresent();
-    }
-
-    @Test
     void aGuardedUpdateEndsWhenItsLockIsLost() {
         Lock lock = client.lock("guarded/lock", HOUR);
         client.updateAll(lock, List.of("guarded/a"), values -> values.put("guarded/a", "1"));

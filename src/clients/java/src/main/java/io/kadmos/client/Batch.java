@@ -36,6 +36,8 @@ final class Batch {
     private final List<Line> lines = new ArrayList<>();
     private final Set<String> keys = new HashSet<>();
     private int bytes;
+    /** Halved whenever a node with lower limits than the defaults refuses a request. */
+    private int maxSent = MAX_OPERATIONS;
     private List<Line> sent = List.of();
     /** Whether the previous attempt was sent, and what has become of the lines in {@link #sent} is not known. */
     private boolean isUnanswered;
@@ -81,7 +83,9 @@ final class Batch {
     private @Nullable ClientFailure send() {
         Deadline window = nodes.deadlineAfter(Nodes.RETRY_WINDOW);
         try {
-            nodes.resume(() -> request().until(window), response -> read(response, window));
+            while (lines.stream().anyMatch(line -> line.answer == null)) {
+                nodes.resume(() -> request().until(window), response -> read(response, window));
+            }
             return null;
         } catch (ClientFailure failure) {
             for (Line line : lines) {
@@ -97,13 +101,18 @@ final class Batch {
             sent.forEach(line -> line.mayBeApplied |= line.answer == null);
         }
         isUnanswered = true;
-        sent = lines.stream().filter(line -> line.answer == null).toList();
+        sent = lines.stream().filter(line -> line.answer == null).limit(maxSent).toList();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         sent.forEach(line -> body.writeBytes(line.text));
         return new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body.toByteArray()));
     }
 
     private boolean read(Response response, Deadline window) throws IOException {
+        if (response.status() == 413 && sent.size() > 1) {
+            maxSent = sent.size() / 2;
+            isUnanswered = false;
+            return false;
+        }
         BufferedReader answers = response.lines(LINES);
         String reason = null;
         int worst = 0;
@@ -115,7 +124,7 @@ final class Batch {
             Json answer = response.parse(text);
             int status = (int) answer.number("status");
             line.mayBeApplied |= answer.text("outcome").equals("unknown");
-            // A node with lower limits than the defaults ends the batch early.
+            // A batch that a proxy has passed on in chunks ends at the limit instead.
             if (Response.isTemporary(status) || answer.text("type").endsWith("/batch-too-large")) {
                 reason = answer.text("detail");
                 worst = Math.max(worst, status);

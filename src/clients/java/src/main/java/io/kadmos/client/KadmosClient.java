@@ -257,7 +257,7 @@ public final class KadmosClient implements AutoCloseable {
 
     /**
      * Like {@link #transact(List)}, but takes effect only while a lock is held, so never after a write of the next
-     * holder. It needs a node of version 0.6.0.
+     * holder.
      *
      * @throws KadmosException with status 412 and the type {@code /problems/lock-lost} if the lock is lost or closed
      */
@@ -332,8 +332,7 @@ public final class KadmosClient implements AutoCloseable {
     }
 
     /**
-     * Reads all keys with a prefix at one moment, and returns an unmodifiable map in byte order. It needs a node of
-     * version 0.11.0.
+     * Reads all keys with a prefix at one moment, and returns an unmodifiable map in byte order.
      *
      * @throws KadmosException with status 413 if the prefix is too large for a snapshot
      */

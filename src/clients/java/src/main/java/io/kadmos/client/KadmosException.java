@@ -45,8 +45,8 @@ public final class KadmosException extends RuntimeException {
     }
 
     /**
-     * The problem type of a rejection, such as {@code /problems/precondition-failed}. The client adds the types
-     * {@code /client/invalid-argument} and {@code /client/node-too-old}. Empty for any other failure.
+     * The problem type of a rejection, such as {@code /problems/precondition-failed}. The client adds the type
+     * {@code /client/invalid-argument}. Empty for any other failure.
      */
     public String type() {
         return type;

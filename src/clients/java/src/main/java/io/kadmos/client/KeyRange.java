@@ -4,7 +4,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.internal.ClientFailure;
-import io.kadmos.client.internal.KeyListing;
 import io.kadmos.client.internal.Request;
 
 /**
@@ -46,9 +45,5 @@ public final class KeyRange {
     Request page(@Nullable String position) {
         return new Request("GET", "/kv/").prefix(prefix).parameter("after", position == null ? after : position)
                 .parameter("before", before);
-    }
-
-    boolean endsBefore(String key) {
-        return KeyListing.isPastBound(key, before);
     }
 }

@@ -27,6 +27,9 @@ public final class WriteOption {
 
     /** Writes only if the key still has this {@link Entry#etag}. */
     public static WriteOption ifMatch(String etag) {
+        if (Objects.requireNonNull(etag, "ifMatch").isEmpty()) { // a proxy may drop an empty header
+            throw new KadmosException(ClientFailure.invalid("ifMatch must be an ETag, not an empty string"));
+        }
         return new WriteOption("ifMatch", etag);
     }
 
