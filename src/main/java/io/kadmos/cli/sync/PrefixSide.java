@@ -1,0 +1,179 @@
+package io.kadmos.cli.sync;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.KeyListing;
+import io.kadmos.client.internal.Nodes;
+import io.kadmos.client.internal.Request;
+import io.kadmos.client.internal.SnapshotListing;
+import io.kadmos.format.DotSegments;
+import io.kadmos.format.Json;
+
+/** The keys below a prefix, without locks and folder markers. */
+final class PrefixSide implements SyncSide {
+
+    /** Further values of one state are kept only as digests, and are read again if they have to be copied. */
+    private static final int MAX_KEPT_BYTES = 8 << 20;
+    private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(3);
+
+    private final Nodes nodes;
+    private final String prefix;
+    private final Predicate<String> isExcluded;
+    private final SyncOptions options;
+    private final Terminal terminal;
+    private @Nullable String date;
+    private Instant dateReceivedAt = Instant.EPOCH;
+
+    PrefixSide(Nodes nodes, String prefix, Predicate<String> isExcluded, SyncOptions options, Terminal terminal) {
+        this.nodes = nodes;
+        this.prefix = prefix;
+        this.isExcluded = isExcluded;
+        this.options = options;
+        this.terminal = terminal;
+    }
+
+    /** Whether the token may read every key with a prefix. A listing silently omits the others. */
+    static boolean isReadable(Nodes nodes, String prefix) {
+        Optional<Json> token = nodes.send(new Request("GET", "/auth/whoami").quick(),
+                response -> response.status() == 403 || response.status() == 404 // a proxy may publish only /kv
+                        ? Optional.empty()
+                        : Optional.of(response.jsonWith("rules")));
+        return token.map(who -> who.text("authentication").equals("none") || who.list("rules", Json.class).stream()
+                .anyMatch(rule -> prefix.startsWith(rule.text("prefix"))
+                        && rule.list("allow", String.class).contains("read")))
+                .orElseGet(() -> nodes.send(Request.ofKey("GET", prefix).header("If-None-Match", "*"),
+                        response -> response.status() != 403
+                                && (response.status() == 304 || response.isAbsent() || response.successful() != null)));
+    }
+
+    static boolean isFolderMarker(String key, long bytes) {
+        return key.endsWith("/") && bytes == 0;
+    }
+
+    /** This machine's time, unless the latest response has shown that the cluster's differs by seconds. */
+    Instant now() {
+        Duration skew = date == null
+                ? Duration.ZERO
+                : Duration.between(dateReceivedAt, ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME));
+        return Instant.now().plus(skew.abs().compareTo(CLOCK_TOLERANCE) > 0 ? skew : Duration.ZERO);
+    }
+
+    @Override
+    public State readSource() {
+        if (!isReadable(nodes, prefix)) {
+            if (options.deletes) {
+                throw partlyReadable();
+            }
+            terminal.warn("the token may not read all of " + prefix + ", so the other keys are left out");
+        }
+        return read(!options.isInBatches);
+    }
+
+    /** A destination needs no snapshot, because each write has its condition. */
+    @Override
+    public State readDestination() {
+        if (options.deletes && !isReadable(nodes, prefix)) {
+            throw partlyReadable();
+        }
+        return read(false);
+    }
+
+    private Failure partlyReadable() {
+        return new Failure("nothing was changed: with --delete, the token must be allowed to read all of " + prefix);
+    }
+
+    /** If only the values are too many for a snapshot, one without values confirms the versions of a listing. */
+    private State read(boolean mustBeSnapshot) {
+        Collector listed = new Collector();
+        Optional<List<Json>> snapshot = snapshot(true, mustBeSnapshot);
+        snapshot.ifPresentOrElse(keys -> keys.forEach(listed), () -> KeyListing.forEach(nodes,
+                new KeyListing.Range(prefix, null, null, null, Long.MAX_VALUE, true), listed));
+        if (snapshot.isPresent() || !mustBeSnapshot) {
+            return listed.state;
+        }
+        Collector confirmed = new Collector();
+        snapshot(false, true).orElseThrow().forEach(confirmed);
+        confirmed.state.items().replaceAll((name, item) -> Optional.ofNullable(listed.state.items().get(name))
+                .filter(withValue -> withValue.version().equals(item.version())).orElse(item));
+        return confirmed.state;
+    }
+
+    private Optional<List<Json>> snapshot(boolean hasValues, boolean isRequired) {
+        return nodes.send(SnapshotListing.request(prefix, hasValues).slow(), response -> {
+            date = response.header("Date");
+            dateReceivedAt = Instant.now();
+            if (response.status() == 413 && !hasValues) {
+                throw new Failure("nothing was changed, because " + prefix + " is too large for a snapshot, and must be"
+                        + " read with --no-atomic: " + response.problemDetail());
+            }
+            return response.status() == 413 || (!isRequired && response.problemDetail().contains("contention"))
+                    ? Optional.empty()
+                    : Optional.of(SnapshotListing.read(response).keys());
+        });
+    }
+
+    private final class Collector implements Consumer<Json> {
+
+        private final State state = new State();
+        private long listedBytes;
+
+        @Override
+        public void accept(Json entry) {
+            String key = entry.text("key");
+            String name = key.substring(prefix.length());
+            if (isExcluded.test(name) || isFolderMarker(key, entry.number("bytes"))) {
+                return;
+            }
+            if (entry.text("contentType").endsWith(";kadmos-lock=1")) {
+                state.untouchable().put(name, "a lock");
+                return;
+            }
+            listedBytes += entry.has("value") ? entry.number("bytes") : 0;
+            state.items().put(name, new StoredItem(nodes, entry,
+                    entry.has("expiresAt") ? Instant.parse(entry.text("expiresAt")) : null,
+                    listedBytes <= MAX_KEPT_BYTES));
+        }
+    }
+
+    @Override
+    public Map<String, String> refusals(List<Change> changes, State present) {
+        Map<String, String> refusals = new HashMap<>();
+        changes.stream().map(Change::name)
+                .filter(name -> DotSegments.occurIn(name) || name.chars().anyMatch(Character::isISOControl))
+                .forEach(name -> refusals.put(name, "a key must have no control character and no segment . or .."));
+        changes.stream().filter(change -> change.wanted() == null).map(Change::name)
+                .filter(name -> ArchivedCopy.isNamedLikeCopy(prefix + name))
+                .forEach(name -> refusals.put(name, "--delete would remove a copy from a history"));
+        return refusals;
+    }
+
+    @Override
+    public Optional<String> exceededLimit(List<Change> changes) {
+        return options.isInBatches || changes.size() <= 1
+                ? Optional.empty()
+                : PrefixWriter.exceededLimit(prefix, changes);
+    }
+
+    @Override
+    public Map<String, String> apply(List<Change> changes) throws IOException {
+        return new PrefixWriter(nodes, prefix, this::now, terminal).apply(changes, options.isInBatches);
+    }
+
+    @Override
+    public String toString() {
+        return "kv:" + prefix;
+    }
+}
