@@ -2,7 +2,6 @@ package io.kadmos.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +35,16 @@ import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.keys.DeleteCommand;
 import io.kadmos.cli.keys.GetCommand;
-import io.kadmos.cli.keys.HistoryCommand;
 import io.kadmos.cli.keys.ListCommand;
 import io.kadmos.cli.keys.PutCommand;
-import io.kadmos.cli.keys.RevertCommand;
 import io.kadmos.cli.keys.TransactionCommand;
 import io.kadmos.cli.keys.WatchCommand;
 import io.kadmos.cli.migration.ImportCommand;
 import io.kadmos.cli.process.LockCommand;
 import io.kadmos.cli.setup.InitCommand;
+import io.kadmos.cli.sync.HistoryCommand;
+import io.kadmos.cli.sync.RevertCommand;
+import io.kadmos.cli.sync.SyncCommand;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.format.BuildVersion;
 
@@ -52,7 +52,8 @@ import io.kadmos.format.BuildVersion;
 @Command(name = "kadmos", synopsisSubcommandLabel = "COMMAND",
         description = "Reads and writes keys, backs up and operates a Kadmos cluster.", footer = {
                 "%nOptions follow the command. For details and an example, run: kadmos COMMAND --help",
-                "%nExit codes: 0 success, 1 failure, 2 usage, 3 not found, 4 condition failed"})
+                "%nExit codes: 0 success, 1 failure, 2 usage, 3 not found, 4 condition failed,",
+                "5 inconsistent backup"})
 public final class Cli {
 
     private static final String COMPLETION = "completion";
@@ -85,6 +86,7 @@ public final class Cli {
         commands.put("txn", TransactionCommand::new);
         commands.put("list", ListCommand::new);
         commands.put("watch", WatchCommand::new);
+        commands.put("sync", SyncCommand::new);
         commands.put("lock", LockCommand::new);
         commands.put("history", HistoryCommand::new);
         commands.put("revert", RevertCommand::new);
@@ -113,7 +115,7 @@ public final class Cli {
         parser.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         try {
             Arguments.requireCommand(arguments, commands());
-            Arguments.requireDecoded(arguments, Path.of("/proc/self/cmdline"));
+            Arguments.requireDecoded(arguments);
             if (Arguments.mayHaveLostCharacters(arguments, System.getProperties())) {
                 terminal.warn("Windows may have replaced characters of an argument with \"?\"; run kadmos in WSL");
             }
@@ -182,7 +184,9 @@ public final class Cli {
         if (selected.getCommand() instanceof PutCommand && selected.getParseResult().hasMatchedPositional(0)) {
             throw Failure.usage("nothing was stored. " + DASH_HINT);
         }
-        if (selected.getCommand() instanceof LockCommand && selected.getParseResult().hasMatchedPositional(0)) {
+        if ((selected.getCommand() instanceof LockCommand && selected.getParseResult().hasMatchedPositional(0))
+                || (selected.getCommand() instanceof SyncCommand
+                        && selected.getParseResult().hasMatchedPositional(2))) {
             throw Failure.usage("nothing was run. COMMAND must follow the argument --");
         }
     }

@@ -1,117 +1,156 @@
 package io.kadmos.cli;
 
+import static io.kadmos.cli.ExportServer.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what the commands do with consistent and other backups, which a server returns in a chosen order. */
+import io.kadmos.cli.common.Failure;
+import io.kadmos.format.Json;
+
+/** Tests that no backup displaces a better one. A server returns the exports in a chosen order. */
 final class BackupConsistencyTest {
 
-    private static final String CONSISTENT = "{\"keys\":0,\"consistent\":true}";
-    private static final String INCONSISTENT = "{\"keys\":0,\"consistent\":false}";
-    private static final String OLD = "{\"keys\":0}";
+    private static final String CONSISTENT = START + ExportServer.END;
+    private static final String INCONSISTENT = CONSISTENT.replace("true", "false");
+    private static final String EMPTY = CliTest.HEADER + "{\"keys\":0,\"consistent\":true}\n";
 
     @TempDir
     private Path directory;
-    private HttpServer server;
-    private volatile String lastLine = OLD;
+    @AutoClose
+    private final ExportServer node = new ExportServer();
 
-    @BeforeEach
-    void serve() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
-            try (exchange) {
-                exchange.getRequestBody().readAllBytes();
-                exchange.getResponseHeaders().add("Kadmos-Version", "1");
-                exchange.sendResponseHeaders(200, 0);
-                boolean isAsked = String.valueOf(exchange.getRequestURI().getQuery()).contains("reportConsistency");
-                exchange.getResponseBody().write((exchange.getRequestMethod().equals("POST")
-                        ? "{\"imported\":0,\"skipped\":0}"
-                        : CliTest.HEADER + (isAsked ? lastLine : OLD) + "\n").getBytes(StandardCharsets.UTF_8));
-            }
-        });
-        server.start();
-    }
+    BackupConsistencyTest() throws IOException {}
 
-    @AfterEach
-    void stop() {
-        server.stop(0);
+    @Test
+    void anInconsistentBackupIsTakenOnceMore() {
+        node.prepare(INCONSISTENT);
+        Path file = directory.resolve("backup");
+        backUp(CONSISTENT, file).succeeded();
+        assertThat(file).hasContent(CONSISTENT);
     }
 
     @Test
-    void keepSparesTheNewestConsistentBackupUntilThereIsANewerOne() {
-        var _ = backUp(CONSISTENT, "--keep", "2");
-        Path spared = fileOf(backUp(CONSISTENT, "--keep", "2"));
-        var _ = backUp(INCONSISTENT, "--keep", "2");
-        Path older = fileOf(backUp(OLD, "--keep", "2"));
-        Invocation latest = backUp(INCONSISTENT, "--keep", "2");
-        assertThat(latest.err()).contains("Warning: the backup is not consistent", "Keeping " + spared);
-        assertThat(latest.json().isTrue("consistent")).isFalse();
-        assertThat(files()).containsExactlyInAnyOrder(spared, older, fileOf(latest));
+    void aDirectoryKeepsTheNewestInconsistentBackupBesideTheConsistentOnes() {
+        Path good = fileOf(backUp(CONSISTENT, directory, "--keep=1"));
+        var _ = backUpInconsistent(directory, "--keep=1");
+        Invocation latest = backUpInconsistent(directory, "--keep=1");
+        assertThat(latest.exitCode()).isEqualTo(Failure.INCONSISTENT);
+        assertThat(fileOf(latest).toString()).endsWith("Z-inconsistent.ndjson.gz");
+        assertThat(files()).containsExactlyInAnyOrder(good, fileOf(latest));
 
-        Invocation consistent = backUp(CONSISTENT, "--keep", "2");
+        Invocation consistent = backUp(CONSISTENT, directory, "--keep=1");
         assertThat(consistent.err()).isEmpty();
-        assertThat(files()).containsExactlyInAnyOrder(fileOf(latest), fileOf(consistent));
+        assertThat(files()).containsExactly(fileOf(consistent));
     }
 
     @Test
-    void keepDoesNotSpareACorruptBackupInPlaceOfAnIntactOne() throws IOException {
-        Path intact = fileOf(backUp(CONSISTENT));
-        Path corrupt = fileOf(backUp(CONSISTENT));
-        byte[] bytes = Files.readAllBytes(corrupt);
-        bytes[bytes.length - Long.BYTES] ^= 1; // the checksum in gzip's trailer
-        Files.write(corrupt, bytes);
+    void anInconsistentBackupReplacesOnlyAnotherOfItsKind() {
+        Path file = directory.resolve("backup.ndjson");
+        for (int i = 0; i < 2; i++) {
+            assertThat(fileOf(backUpInconsistent(file))).isEqualTo(file);
+        }
+        backUp(CONSISTENT, file).succeeded();
+        assertThat(backUpInconsistent(file).exitCode()).isEqualTo(Failure.INCONSISTENT);
+        assertThat(file).hasContent(CONSISTENT);
+        assertThat(directory.resolve("backup-inconsistent.ndjson")).hasContent(INCONSISTENT);
+    }
 
-        Path latest = fileOf(backUp(INCONSISTENT, "--keep", "1"));
-        assertThat(files()).containsExactlyInAnyOrder(intact, latest);
+    @Test
+    void anUnsetVariableIsNoTarget() {
+        assertThat(run("backup", "").exitCode()).isEqualTo(Failure.USAGE);
+    }
+
+    @Test
+    void aPipeGetsOneCompleteExportAndTheExitCode() {
+        node.prepare(INCONSISTENT);
+        Invocation backup = run("backup", "-");
+        assertThat(backup.exitCode()).isEqualTo(Failure.INCONSISTENT);
+        assertThat(backup.out()).isEqualTo(INCONSISTENT);
     }
 
     @Test
     void consistentFailsAndChangesNoFile() {
-        Path kept = fileOf(backUp(CONSISTENT, "--consistent"));
-        Invocation failed = backUp(INCONSISTENT, "--consistent", "--keep", "1");
+        Path kept = fileOf(backUp(CONSISTENT, directory, "--consistent"));
+        Invocation failed = backUpInconsistent(directory, "--consistent", "--keep=1");
         assertThat(failed.exitCode()).isOne();
         assertThat(failed.err()).contains("not consistent", "--consistent");
-        assertThat(backUp(OLD, "--consistent").err()).contains("requires nodes of version 0.6.0");
         assertThat(files()).containsExactly(kept);
     }
 
     @Test
-    void aRestoreSaysWhichKindOfBackupItReads() {
-        Map.of(CONSISTENT, "The backup is consistent", INCONSISTENT, "Warning: the backup is not consistent", OLD,
-                "does not say whether it is consistent").forEach((line, message) -> {
-                    Invocation restore = run("restore", fileOf(backUp(line)).toString());
-                    assertThat(restore.succeeded()).startsWith("Restored 0 keys");
-                    assertThat(restore.err()).contains(message);
-                });
+    void anEmptyBackupRotatesOutNoBackupWithKeys() {
+        for (int i = 0; i < 2; i++) {
+            backUp(EMPTY, directory, "--keep=1").succeeded();
+        }
+        Path kept = fileOf(backUp(CONSISTENT, directory, "--keep=1"));
+        Invocation refused = backUp(EMPTY, directory, "--keep=1");
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("has no keys", kept.toString(), "move the old file away");
+        assertThat(files()).containsExactly(kept);
     }
 
-    private Invocation backUp(String line, String... options) {
-        lastLine = line;
-        return run(Stream.concat(Stream.of("backup", directory.toString(), "--json"), Stream.of(options))
+    @Test
+    void emptyBackupsAreRotatedOutFirst() {
+        Path full = fileOf(backUp(CONSISTENT, directory, "--keep=2"));
+        backUp(EMPTY, directory, "--keep=2").succeeded();
+        Path latest = fileOf(backUp(CONSISTENT, directory, "--keep=2"));
+        assertThat(files()).containsExactlyInAnyOrder(full, latest);
+    }
+
+    @Test
+    void neitherAnEmptyBackupNorAnotherClusterReplacesAFileWithKeys() throws IOException {
+        Path file = Files.createFile(directory.resolve("backup"));
+        backUp(CONSISTENT, file).succeeded();
+        String foreign = CONSISTENT.replaceFirst("\"clusterId\":\"\\w*", "$0new");
+        for (String export : List.of(EMPTY, foreign)) {
+            Invocation refused = backUp(export, file);
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.err()).contains("move the old file away");
+        }
+        assertThat(files()).singleElement().satisfies(only -> assertThat(only).hasContent(CONSISTENT));
+    }
+
+    @Test
+    void onlyABackupThatSaysItIsInconsistentNeedsAnOption() throws IOException {
+        String file = Files.writeString(directory.resolve("backup"), INCONSISTENT).toString();
+        Invocation refused = run("restore", file);
+        assertThat(refused.exitCode()).isEqualTo(Failure.INCONSISTENT);
+        assertThat(refused.err()).contains("nothing was written", "--allow-inconsistent");
+        assertThat(node.imports).isEmpty();
+        assertThat(run("restore", file, "--allow-inconsistent").succeeded()).startsWith("Restored 1 keys");
+
+        Files.writeString(Path.of(file), START + "{\"keys\":1}\n");
+        assertThat(run("restore", file)).returns(0, Invocation::exitCode).extracting(Invocation::err).asString()
+                .contains("does not say whether it is consistent");
+    }
+
+    private Invocation backUpInconsistent(Path target, String... options) {
+        node.prepare(INCONSISTENT);
+        return backUp(INCONSISTENT, target, options);
+    }
+
+    private Invocation backUp(String export, Path target, String... options) {
+        node.prepare(export);
+        return run(Stream.concat(Stream.of("backup", target.toString(), "--json"), Stream.of(options))
                 .toArray(String[]::new));
     }
 
     private Invocation run(String... arguments) {
-        return Invocation.of(Map.of("KADMOS_URL", "http://127.0.0.1:" + server.getAddress().getPort()), arguments);
+        return Invocation.of(node.environment(), arguments);
     }
 
     private static Path fileOf(Invocation backup) {
-        return Path.of(backup.json().text("file"));
+        return Path.of(Json.parse(backup.out()).orElseThrow().text("file"));
     }
 
     private List<Path> files() {

@@ -103,8 +103,9 @@ final class BackupDirectoryIT {
 
     private void failToBackUp() {
         node.prepare(START + "{\"keys\":1}\n");
+        node.prepare(START + "{\"keys\":1}\n");
         assertThat(Invocation.of(node.environment(), "backup", directory.toString(), "--consistent").err())
-                .startsWith("Error: the backup is not consistent");
+                .contains("Error: the backup is not consistent");
     }
 
     private Process startPaused() throws IOException {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups on standard output and input, and in the formats that other programs in a pipe give them. */
@@ -79,22 +78,20 @@ final class BackupPipeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"28b52ffd0458, zstd -dc", "fd377a585a00, xz -dc", "425a6839, bzip2 -dc", "504b03041400, unzip",
-            "8c0d04090302, gpg --decrypt", "85018c03, gpg --decrypt", "845e03, gpg --decrypt",
-            "c15e03, gpg --decrypt", "2d2d2d2d2d424547494e20504750, gpg --decrypt",
-            "6167652d656e6372797074696f6e2e6f72672f7631, age --decrypt", "53616c7465645f5f01, openssl enc -d"})
-    void namesTheFormatOfAFileAndTheRemedy(String start, String remedy, @TempDir Path directory) throws IOException {
+    @ValueSource(strings = {"28b52ffd0458", "fd377a585a00", "425a6839", "504b03041400", "8c0d04090302", "85018c03",
+            "2d2d2d2d2d424547494e20504750", "6167652d656e6372797074696f6e2e6f72672f7631", "53616c7465645f5f01"})
+    void rejectsOtherCompressionAndEncryption(String start, @TempDir Path directory) throws IOException {
         Path file = Files.write(directory.resolve("backup"), HexFormat.of().parseHex(start + "00".repeat(20)));
         Invocation restore = Invocation.of(node.environment(), "restore", file.toString());
         assertThat(restore.exitCode()).isOne();
-        assertThat(restore.err()).contains(remedy, "nothing was written").doesNotContain("JSON");
+        assertThat(restore.err()).contains("must be plain or gzip", "nothing was written");
     }
 
     @Test
-    void recognizesATarArchiveWithAndWithoutGzip() throws IOException {
+    void rejectsATarArchiveWithAndWithoutGzip() throws IOException {
         byte[] tar = ("backup" + "\0".repeat(251) + "ustar  " + "\0".repeat(248) + START + END).getBytes(UTF_8);
-        assertThat(restore(tar).err()).contains("a tar archive", "tar -xf");
-        assertThat(restore(gzip(tar)).err()).contains("a tar archive", "tar -xf");
+        assertThat(restore(tar).err()).contains("must be plain or gzip");
+        assertThat(restore(gzip(tar)).err()).contains("must be plain or gzip");
         assertThat(restore(gzip("text".getBytes(UTF_8))).err()).contains("a line must be a JSON object");
         assertThat(restore(new byte[]{0x1f, (byte) 0x8b, 8}).err()).contains("nothing was written");
     }

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.cli.access.SecretStore;
 import io.kadmos.cli.backup.BackupPart;
 import io.kadmos.cli.backup.BackupScan;
+import io.kadmos.cli.backup.Selection;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Exchanges;
@@ -83,7 +85,7 @@ final class CliIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1000, 1 << 20, 3_000_001})
+    @ValueSource(ints = {1, 1000, 1 << 20, 3_000_001})
     void bytesPassUnchanged(int length) {
         byte[] value = random(length);
         Invocation.of(admin(), value, false, "put", "bytes").succeeded();
@@ -141,7 +143,7 @@ final class CliIT {
         assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 keys; skipped 1");
         assertThat(Arrays.equals(run("get", "p/b/large").bytes(), large)).isTrue();
         assertThat(run("restore", file, "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
-        assertThat(run("backup", file, "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
+        assertThat(run("backup", file + "2", "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
     }
 
     /** One large value spans the end of the first part, and another needs the version line in the second part. */
@@ -158,7 +160,8 @@ final class CliIT {
                         + "{\"kadmos\":2}\n" + large.formatted("first") + large.formatted("second")
                         + "{\"keys\":" + (others + 2) + "}\n");
         try (InputStream in = Files.newInputStream(file)) {
-            assertThat(new BackupPart(new BackupScan(in), "parts/")).asString(StandardCharsets.UTF_8)
+            assertThat(new BackupPart(new BackupScan(in), new Selection("parts/", Set.of())))
+                    .asString(StandardCharsets.UTF_8)
                     .contains("parts/first").endsWith("{\"keys\":1}\n");
         }
         assertThat(run("restore", file.toString(), "--prefix", "parts/").succeeded()).startsWith("Restored 2 keys");
@@ -185,7 +188,7 @@ final class CliIT {
         Path file = directory.resolve("edited.ndjson");
         run("backup", file.toString(), "--prefix", "edited/").succeeded();
         Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n\r\n"), StandardCharsets.UTF_16LE);
-        assertThat(run("restore", file.toString()).succeeded()).startsWith("Restored 1 keys");
+        assertThat(run("restore", file.toString(), "--yes").succeeded()).startsWith("Restored 1 keys");
     }
 
     @Test
@@ -205,7 +208,7 @@ final class CliIT {
     }
 
     @Test
-    void aRestoreAsksOnlyAPersonAndOnlyBeforeItMayOverwriteKeys() {
+    void aRestoreAsksOnlyAPersonAndOverwritesNothingWithoutConsent() {
         String file = directory.resolve("asked.ndjson").toString();
         run("put", "asked/key", "old").succeeded();
         run("backup", file).succeeded();
@@ -213,7 +216,8 @@ final class CliIT {
         String[] restore = {"restore", file, "--prefix=asked/"};
 
         Invocation declined = Invocation.typing("n\n", admin(), restore);
-        assertThat(declined.err()).contains("--keep-existing", "Overwrite existing keys under asked/?", "cancelled");
+        assertThat(declined.err()).contains("such as asked/key", "--keep-existing",
+                "Overwrite existing keys under asked/?", "cancelled");
         assertThat(declined.exitCode()).isEqualTo(1);
         Invocation.typing("", admin(), "restore", file, "--prefix=asked/", "--keep-existing").succeeded();
         assertThat(run("get", "asked/key").succeeded()).isEqualTo("new");
@@ -221,10 +225,15 @@ final class CliIT {
         assertThat(run("get", "asked/key").succeeded()).isEqualTo("old");
 
         Invocation.typing("", admin(), "restore", file, "--prefix=asked/", "--yes").succeeded();
-        Invocation.of(admin(), new byte[0], true, restore).succeeded();
+        run("put", "asked/key", "new").succeeded();
         Map<String, String> job = new HashMap<>(admin());
         job.put("CI", "true");
-        Invocation.typing("", job, restore).succeeded();
+        for (Invocation script : List.of(run(restore), Invocation.of(admin(), new byte[0], true, restore),
+                Invocation.typing("y\n", job, restore))) {
+            assertThat(script.exitCode()).isEqualTo(2);
+            assertThat(script.err()).contains("nothing was changed", "asked/key", "--yes", "--keep-existing");
+        }
+        assertThat(run("get", "asked/key").succeeded()).isEqualTo("new");
         run("delete", "asked/key").succeeded();
         Invocation.typing("", admin(), restore).succeeded();
     }
@@ -269,7 +278,6 @@ final class CliIT {
 
     @Test
     void aDashMeansStandardInputUnlessItFollowsTwoDashes() {
-        assertThat(run("put", "dash", "--json").err()).contains("storing an empty value");
         Invocation.of(admin(), new byte[]{'x'}, false, "put", "dash", "-").succeeded();
         assertThat(run("get", "dash").succeeded()).isEqualTo("x");
         for (String value : List.of("-", "-hello", "-h", "--")) {
@@ -318,7 +326,8 @@ final class CliIT {
     void anUnusualLineThatANodeAcceptsIsRestored(String member) throws IOException {
         Path file = Files.writeString(directory.resolve("good"), CliTest.HEADER + entry("accepted/a", member)
                 + entry("excluded", "'expiresAt':'soon'") + "{\"keys\":2}\n");
-        assertThat(run("restore", file.toString(), "--prefix", "accepted/").succeeded()).startsWith("Restored 1 keys");
+        assertThat(run("restore", file.toString(), "--prefix", "accepted/", "--yes").succeeded())
+                .startsWith("Restored 1 keys");
     }
 
     @Test

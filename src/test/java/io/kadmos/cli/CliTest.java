@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.cli.backup.BackupPart;
 import io.kadmos.cli.backup.BackupScan;
+import io.kadmos.cli.backup.Selection;
 import io.kadmos.cli.common.Arguments;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.StandardInput;
@@ -125,16 +126,6 @@ final class CliTest {
     }
 
     @Test
-    void aNodeOfTheFirstReleaseHasAStatusButNoStopCheck() throws IOException {
-        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange,
-                exchange.getRequestURI().getPath().endsWith("stop-check") ? 404 : 200, 0,
-                "{\"slots\":{\"total\":4096,\"active\":4096,\"moving\":0}}")));
-
-        assertThat(Invocation.of(node, "status").succeeded()).doesNotContain("data is moving");
-        assertThat(Invocation.of(node, "can-stop").err()).contains("version 0.3.0 or later");
-    }
-
-    @Test
     void aWriteWithoutAResponseIsReportedAsUnknown() throws IOException {
         Invocation result = Invocation.of(Map.of("KADMOS_URL", serve(HttpExchange::close)), "delete", "k",
                 "--retry-for=0");
@@ -179,19 +170,8 @@ final class CliTest {
     }
 
     @Test
-    void listOmitsAFolderWhoseKeysAreAllPastTheBoundWhenTheNodeIgnoresIt() throws IOException {
-        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0,
-                exchange.getRequestURI().getQuery().contains("delimiter")
-                        ? "{\"prefix\":\"d/\"}\n"
-                        : "{\"key\":\"d/2027\"}\n")));
-
-        assertThat(Invocation.of(node, "list", "--delimiter=/", "--before=d/2026").succeeded()).isEmpty();
-        assertThat(Invocation.of(node, "list", "--delimiter=/", "--before=d/2028").succeeded()).isEqualTo("d/\n");
-    }
-
-    @Test
-    void listAppliesItsBoundAndLimitWhenTheNodeIgnoresThem() throws IOException {
-        String lines = "{\"key\":\"a\"}\n{\"prefix\":\"b/\"}\n{\"key\":\"\uff01\"}\n{\"key\":\"\ud83d\ude00\"}\n";
+    void listSendsItsBoundsAndAppliesItsLimitItself() throws IOException {
+        String lines = "{\"key\":\"a\"}\n{\"prefix\":\"b/\"}\n{\"key\":\"\uff01\"}\n";
         Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0, lines)));
 
         assertThat(Invocation.of(node, "list", "--after=0", "--delimiter=/", "--before=\ud83d\ude00").succeeded())
@@ -221,6 +201,10 @@ final class CliTest {
             "delete k --dry-run | --prefix", "delete --prefix= | not empty",
             "put -- k v --ttl 1h | options must precede it",
             "put k -h | nothing was stored", "put k - | standard input is empty",
+            "put k | to store an empty value, pass ''", "put k v --if-match= | must not be empty",
+            "put k v --ttl= | must not be empty", "delete k --if-match= | must not be empty",
+            "list --prefix= | must not be empty", "backup - --prefix= | must not be empty",
+            "import - --prefix= | must not be empty", "import - --strip-prefix= | must not be empty",
             "put k --token-file /dev/stdin | both a credential and the value",
             "backup missing/ | must be an existing directory"})
     void anAmbiguousArgumentSendsNothing(String arguments, String cause) throws IOException {
@@ -232,9 +216,8 @@ final class CliTest {
     }
 
     @Test
-    void anArgumentThatIsNotUtf8IsRefused(@TempDir Path directory) throws IOException {
-        Path original = Files.write(directory.resolve("cmdline"), new byte[]{'k', 0, (byte) 0xe9, 0});
-        assertThatThrownBy(() -> Arguments.requireDecoded(List.of("k", "\uFFFD"), original))
+    void anArgumentThatIsNotUtf8IsRefused() {
+        assertThatThrownBy(() -> Arguments.requireDecoded(List.of("k", "\uFFFD")))
                 .hasMessageContaining("valid UTF-8");
     }
 
@@ -339,7 +322,8 @@ final class CliTest {
         Path file = Files.writeString(directory.resolve("backup"), HEADER);
         Files.write(file, Collections.nCopies(40, line), StandardOpenOption.APPEND);
         try (InputStream in = Files.newInputStream(file)) {
-            assertThat(new BackupPart(new BackupScan(in), "").transferTo(OutputStream.nullOutputStream()))
+            assertThat(new BackupPart(new BackupScan(in), new Selection("", Set.of()))
+                    .transferTo(OutputStream.nullOutputStream()))
                     .isLessThan(BackupPart.BYTES + (long) line.length());
         }
     }

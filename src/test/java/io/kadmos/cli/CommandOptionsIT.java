@@ -105,7 +105,7 @@ final class CommandOptionsIT {
     }
 
     @Test
-    void verifiesABackupWithoutAClusterAndWarnsOfPermanentLocksAndAnEmptyPrefix(@TempDir Path directory)
+    void verifiesABackupWithoutAClusterAndWarnsOfPermanentLocksAndRefusesAnEmptyPrefix(@TempDir Path directory)
             throws IOException {
         node.send("LOCK", "/kv/locks/permanent?lease", "a");
         node.send("LOCK", "/kv/locks/timed?ttl=1h", "a");
@@ -117,7 +117,7 @@ final class CommandOptionsIT {
         assertThat(verified.err()).contains("locks/permanent").doesNotContain("locks/timed", "--prefix");
         assertThat(run("restore", file.toString(), "--dry-run", "--prefix=locks/t").succeeded()).contains("1 keys");
         assertThat(run("restore", file.toString(), "--dry-run", "--prefix=a/", "--json").out()).contains("\"keys\":0");
-        assertThat(run("restore", file.toString(), "--prefix=").err()).contains("--prefix is empty", "locks/permanent");
+        assertThat(run("restore", file.toString(), "--prefix=").exitCode()).isEqualTo(2);
         assertThat(run("restore", file.toString(), "--prefix=a/").err()).contains("no key").doesNotContain("locks/");
         Files.writeString(file, backup.substring(0, backup.length() - 5));
         assertThat(Invocation.of(noCluster, "restore", file.toString(), "--dry-run").exitCode()).isOne();

@@ -162,7 +162,7 @@ final class DelayedCopiesIT {
         put("saved/k", "old");
         String backup = directory.resolve("backup.ndjson").toString();
         run("backup", "--prefix=saved/", backup).succeeded();
-        run("restore", backup).succeeded();
+        run("restore", backup, "--yes").succeeded();
         put("saved/k", "new");
 
         copies.deliver();
@@ -204,11 +204,11 @@ final class DelayedCopiesIT {
     @Test
     void aRevocationSparesTheNextTokenWithItsName() throws IOException {
         proxy.use(FaultyProxy.Exchange::forward);
-        String first = run("token", "add", "rotated").succeeded().strip();
+        String first = run("token", "add", "rotated", "--all-keys").succeeded().strip();
         proxy.use(copies);
         run("token", "revoke", "rotated").succeeded();
         proxy.use(FaultyProxy.Exchange::forward);
-        String second = run("token", "add", "rotated").succeeded().strip();
+        String second = run("token", "add", "rotated", "--all-keys").succeeded().strip();
 
         copies.deliver();
 

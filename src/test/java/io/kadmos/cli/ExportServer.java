@@ -30,11 +30,15 @@ final class ExportServer implements AutoCloseable {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             try (exchange) {
                 String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                boolean isImport = exchange.getRequestMethod().equals("POST");
-                if (isImport) {
+                if (exchange.getRequestMethod().equals("POST")) {
                     imports.add(body);
                 }
-                Export export = isImport ? whole("{\"imported\":1,\"skipped\":0}") : exports.remove();
+                Export export = switch (exchange.getRequestURI().getPath()) {
+                    case "/cluster/import" -> whole("{\"imported\":1,\"skipped\":0}");
+                    case "/cluster" -> whole("{\"cluster\":{\"id\":\"own\"}}");
+                    case "/cluster/export" -> exports.remove();
+                    default -> whole("{\"keys\":[]}");
+                };
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write(export.start().getBytes(StandardCharsets.UTF_8));
                 exchange.getResponseBody().flush();

@@ -91,14 +91,14 @@ final class FileProblemsIT {
     }
 
     @Test
-    void toleratesAnOlderNodeAndNamesOneThatIsDown() throws IOException {
-        HttpServer older = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        older.start(); // responds to everything with 404
-        String address = "http://127.0.0.1:" + older.getAddress().getPort();
+    void toleratesAProxyWithoutTheRouteAndNamesOneThatIsDown() throws IOException {
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.start(); // responds to everything with 404
+        String address = "http://127.0.0.1:" + proxy.getAddress().getPort();
         try {
             assertThat(status(url() + "," + address).succeeded()).doesNotContain(address);
         } finally {
-            older.stop(0);
+            proxy.stop(0);
         }
         assertThat(status(url() + "," + address).succeeded()).contains("Warning: cannot check the files of " + address);
     }

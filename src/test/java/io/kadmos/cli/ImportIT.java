@@ -163,11 +163,11 @@ final class ImportIT {
             array    | [ETCD]
             stream   | ETCD
             filtered | {"header":{},"kvs":[ETCD],"count":9}
-            text     | [{"key":"app/text","version":1,"value":"aGk="},{"key":"app/t","version":1,"value":""}]
-            null     | [{"key":"YXBwL251bGw=","value":"aGk=","lease":null}]
-            host     | [{"key":"app/host","version":3,"value":"aGk="}]
-            pair     | [{"key":"app/pair","value":"aGk="}]
-            recurse  | [{"LockIndex":0,"Key":"app/recurse","Flags":0,"Value":"aGk="},{"Key":"app/r/","Value":null}]
+            text     | [{"key":"app/text","mod_revision":1,"value":"aGk="},{"key":"app/t","mod_revision":1,"value":""}]
+            null     | [{"key":"YXBwL251bGw=","value":"aGk=","lease":null,"mod_revision":1}]
+            host     | [{"key":"app/host","mod_revision":3,"value":"aGk="}]
+            pair     | [{"key":"app/pair","flags":0,"value":"aGk="}]
+            recurse  | [{"Key":"app/recurse","Flags":0,"Value":"aGk="},{"Key":"app/r/","Flags":0,"Value":null}]
             """)
     void recognizesAFormatByItsFields(String name, String file) throws IOException {
         run(file.replace("ETCD", etcdKey("app/" + name))).succeeded();
@@ -178,10 +178,16 @@ final class ImportIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"kvs":[{"key":"YXBwL2s=","value":"aGk=","lease":7}]} | --lease-ttl
-            [{"key":"YXBwL2s=","value":"aGk=","lease":7}]         | --lease-ttl
-            [{"Key":"app/k","Value":"aGk=","Session":"adf4238a"}] | session
-            [{"key":"L2FwcC9r","value":"aGk="}]                   | look like Base64
-            [{"key":"k","value":"aGk=","namespace":"team"}]       | namespaces
+            [{"key":"YXBwL2s=","value":"aGk=","lease":7,"mod_revision":1}] | --lease-ttl
+            [{"key":"app/k","value":"5432","lease":0}]            | --format
+            [{"Key":"app/k","Value":"5432"}]                      | --format
+            [{"Key":"app/k","Value":"aGk=","Flags":0,"Session":"adf4238a"}] | session
+            [{"key":"L2FwcC9r","value":"aGk="}]                   | --format
+            [{"key":"app/k","value":"5432","version":1}]          | --format
+            [{"key":"app/k","value":"5432","base64":false}]       | base64
+            [{"key":"app/k","value":"YQ==","expiration_ttl":60}]  | expiration_ttl
+            [{"key":"app/k","value":"YQ==","flags":0,"ttl":60}]   | "ttl"
+            [{"key":"k","value":"aGk=","flags":0,"namespace":"team"}] | namespaces
             {"key":"YXBwL2s=","value":"aGk="}                     | etcdctl get -w json
             {"header":{},"count":5}                               | --count-only
             ["app/k"]                                             | consul kv export
@@ -190,14 +196,19 @@ final class ImportIT {
         assertThat(run(file).err()).contains(advice, "nothing was written").doesNotContain("no value");
     }
 
+    @Test
+    void aNamedFormatDropsNoFieldEither() throws IOException {
+        assertThat(run("[{\"key\":\"app/k\",\"value\":\"5432\",\"base64\":false}]", "--format=consul").err())
+                .contains("\"base64\"", "nothing was written");
+    }
+
     /** The key is app/named/1 in Base64, as after {@code jq '.kvs | map({key, value})'}. */
     @Test
-    void warnsIfAFileFitsSeveralFormatsUnlessItsFormatIsNamed() throws IOException {
+    void refusesAFileThatFitsSeveralFormatsUnlessItsFormatIsNamed() throws IOException {
         String file = "[{\"key\":\"YXBwL25hbWVkLzE=\",\"value\":\"aGk=\"}]";
-        assertThat(run(file).err()).contains("--format etcd", "Cannot store \"YXBwL25hbWVkLzE=\"");
+        assertThat(run(file).err()).contains("--format", "nothing was written");
         assertThat(run(file, "--format=consul").err()).contains("Cannot store \"YXBw").doesNotContain("--format");
         assertThat(run(file.replace("\"value", "\"flags\":0,\"value")).err()).doesNotContain("--format");
-        assertThat(run(file.replace("]", ",{\"key\":\"app/a\",\"value\":\"\"}]")).err()).doesNotContain("--format");
 
         assertThat(run(file, "--format=etcd")).returns(0, Invocation::exitCode).returns("", Invocation::err);
 
@@ -208,13 +219,13 @@ final class ImportIT {
     @CsvSource(delimiter = '|', textBlock = """
             etcd   | app/f1 | {"key":"YXBwL2Yx","value":"aGk="}
             etcd   | app/f2 | {"kvs":[{"key":"YXBwL2Yy","value":"aGk="}],"count":1}
-            consul | app/f3 | {"key":"app/f3","value":"aGk=","version":1}
+            consul | app/f3 | {"key":"app/f3","value":"aGk="}
             consul | app/f4 | [{"Key":"app/f4","Value":"aGk="}]
             batch  | app/f5 | {"put":"app/f5","text":"hi"}
             """)
     void readsAFileInTheNamedFormat(String format, String key, String file) throws IOException {
         assertThat(run(file, "--format=" + (format.equals("batch") ? "etcd" : "batch")).err())
-                .contains("must be a string", "nothing was written");
+                .containsPattern("nothing was written.*(must be a string|must not have the field)");
         assertThat(run(file, "--format=json").exitCode()).isEqualTo(Failure.USAGE);
 
         run(file, "--format=" + format).succeeded();
@@ -255,7 +266,7 @@ final class ImportIT {
         node.put("/kv/app/k", "kept", TokenFile.ADMIN);
         String keysOnly = "{\"kvs\":[{\"key\":\"YXBwL2s=\"}],\"count\":1}";
         String complete = "{\"kvs\":[{\"key\":\"YXBwL2w=\",\"value\":\"aGk=\"}],\"count\":1}";
-        String selected = "{\"key\":\"YXBwL2s=\",\"version\":1}";
+        String selected = "{\"key\":\"YXBwL2s=\",\"mod_revision\":1}";
         for (String file : List.of(keysOnly, complete + keysOnly, selected, "[" + selected + "]")) {
             assertThat(run(file, "--overwrite", "--skip").err()).contains("--keys-only", "nothing was written");
         }

@@ -35,7 +35,7 @@ public record Invocation(int exitCode, byte[] bytes, String err) {
         return of(environment, new byte[0], false, arguments);
     }
 
-    String out() {
+    public String out() {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 

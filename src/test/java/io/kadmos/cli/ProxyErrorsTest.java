@@ -55,7 +55,7 @@ final class ProxyErrorsTest {
     void aWatchWithInitialRejectsANodeThatIgnoresIt() throws IOException {
         Invocation watch = run("watch --initial", List.of(put("a"), END));
         assertThat(watch.out()).isEmpty();
-        assertThat(watch.err()).contains("too old");
+        assertThat(watch.err()).contains("Kadmos-Initial");
     }
 
     @Test
@@ -63,7 +63,7 @@ final class ProxyErrorsTest {
         Invocation list = run("list --snapshot",
                 List.of(exchange -> exchange.respond(200, "application/json", "{\"keys\":[{\"key\":\"a\"}]}")));
         assertThat(list.out()).isEmpty();
-        assertThat(list.err()).contains("too old for snapshots");
+        assertThat(list.err()).contains("Kadmos-Consistency");
     }
 
     private static Script put(String key) {

@@ -66,7 +66,6 @@ final class StatusWaitTest {
     @Test
     void printsAWeakerSentenceWithoutEvidence() throws IOException {
         assertThat(List.of(status(List.of(REPLICATED), List.of(CONFIRMED), "--wait=0"),
-                status(List.of(REPLICATED), List.of("\"olderNodes\": [\"b\"]"), "--wait=9"),
                 status(List.of(REPLICATED), "--wait=9"))).map(Invocation::succeeded)
                 .allMatch(out -> out.contains("Every slot has its replicas.") && !out.contains(DONE));
     }
@@ -95,14 +94,6 @@ final class StatusWaitTest {
         states.addAll(List.of(new State(0, true, "active active active", false, "b"), REPLICATED));
 
         assertThat(status(states, "--wait=600").err()).contains("were not compared").doesNotContain("no URL reaches");
-    }
-
-    @Test
-    void doesNotVouchForANodeOfAnEarlierVersion() throws IOException {
-        Invocation status = status(List.of(new State(0, true, "active active active", null, "a")), "--wait=0");
-
-        assertThat(status.succeeded()).contains("Every slot has its replicas.").doesNotContain(DONE);
-        assertThat(status.err()).contains("version 0.9.0 or later");
     }
 
     @Test

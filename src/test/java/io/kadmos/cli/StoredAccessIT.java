@@ -45,13 +45,13 @@ final class StoredAccessIT {
     private Path directory;
 
     @Test
-    void tokensAndPoliciesApplyAtOnceAndReturnFromABackupOnlyOnRequest() throws IOException {
+    void tokensAndPoliciesApplyAtOnceAndReturnFromABackup() throws IOException {
         String backup = directory.resolve("backup.ndjson").toString();
         String policies = WRITE_ONCE + "# more than a line of a backup with small values may have\r\n".repeat(300);
         Path yaml = Files.writeString(directory.resolve("p.yaml"), policies, StandardCharsets.UTF_16);
         List<String> tokens;
         try (RunningGateway node = start()) {
-            tokens = atOnce(node, "token add shop --prefix releases/", "token add later --expires 90d",
+            tokens = atOnce(node, "token add shop --prefix releases/", "token add later --all-keys --expires 90d",
                     "policy apply " + yaml, "token revoke reader");
             assertThat(tokens.getFirst()).matches("[0-9a-f]{64}");
             assertThat(Stream.of("releases/1", "releases/1", "other").map(key -> put(node, key, tokens.getFirst())))
@@ -71,19 +71,21 @@ final class StoredAccessIT {
             assertThat(atOnce(node, "token revoke " + tokens.get(1), "token revoke reader"))
                     .containsExactly("Revoked later on all nodes", "Revoked reader on all nodes");
             assertThat(run(node, ADMIN, "token revoke reader").err()).contains("already revoked");
-            assertThat(run(node, ADMIN, "restore --tokens " + backup).err()).contains("later, because it is revoked");
+            assertThat(run(node, ADMIN, "restore --yes --tokens " + backup).err())
+                    .contains("later, because it is revoked");
             assertThat(put(node, "k", tokens.get(1))).isEqualTo(401);
         }
         try (RunningGateway node = start("--kadmos.limits.max-value-bytes=1KB")) {
             assertThat(node.send("POST", "/cluster/import", Files.readString(Path.of(backup)), TokenFile.ADMIN)
                     .statusCode()).isEqualTo(200);
             assertThat(run(node, ADMIN, "restore --dry-run " + backup).err()).contains("without --tokens");
-            assertThat(run(node, ADMIN, "restore " + backup).err()).contains("without --tokens", "without --policies");
+            assertThat(run(node, ADMIN, "restore --yes " + backup).err()).contains("without --tokens",
+                    "without --policies", "Restored 1 revocations");
             assertThat(put(node, "releases/1", tokens.getFirst())).isEqualTo(401);
             assertThat(run(node, ADMIN, "policy get").exitCode()).isEqualTo(Failure.NOT_FOUND);
 
-            assertThat(run(node, ADMIN, "restore --tokens --policies " + backup).err())
-                    .contains("Restored 2 tokens and 1 revocations", "does not know the revocations after the backup");
+            assertThat(run(node, ADMIN, "restore --yes --tokens --policies " + backup).err())
+                    .contains("Restored 2 tokens", "does not know the revocations after the backup");
             assertThat(put(node, "releases/1", tokens.getFirst())).isEqualTo(409);
             assertThat(node.get("/kv/readers/a", TokenFile.READER).body()).contains("the token is revoked");
         }
@@ -135,8 +137,10 @@ final class StoredAccessIT {
                     .contains("\"status\":400", "\"line\":2", "maybe");
             assertThat(node.put("/cluster/tokens/a", entry.formatted("wirte"), TokenFile.ADMIN).body())
                     .contains("\"status\":400", "\"line\":3", "allow must contain only");
-            Map.of("token add reader", "another token is named", "token add a --expires 2001-01-01", "in the future",
-                    "token add a --expires soon", "--expires must", "token revoke admin", "cannot revoke itself",
+            Map.of("token add reader --all-keys", "another token is named",
+                    "token add a --all-keys --expires 2001-01-01", "in the future",
+                    "token add a --all-keys --expires soon", "--expires must", "token revoke admin",
+                    "cannot revoke itself",
                     "token revoke nobody", "kadmos token list", "policy apply " + next, "--replace-files",
                     "policy apply --replace-files " + next, "would lose their policy: old/")
                     .forEach((command, cause) -> assertThat(run(node, ADMIN, command)).returns("", Invocation::out)
@@ -147,7 +151,7 @@ final class StoredAccessIT {
                     "Content-Type: application/x-www-form-urlencoded").statusCode()).isEqualTo(201);
             assertThat(put(node, "a/b", "curl")).isEqualTo(201);
             atOnce(node, Stream.concat(Stream.of("policy apply --replace-files --prune " + next),
-                    IntStream.range(0, 12).mapToObj(i -> "token add t" + i)).toArray(String[]::new));
+                    IntStream.range(0, 12).mapToObj(i -> "token add --all-keys t" + i)).toArray(String[]::new));
             assertThat(run(node, ADMIN, "token list --json").json().list("tokens", Json.class)).hasSize(15);
             assertThat(run(node, ADMIN, "status").out()).contains("p.yaml: the file has no effect",
                     "overwrite the file with the output of kadmos policy get");
@@ -165,7 +169,8 @@ final class StoredAccessIT {
             node.bean(Node.class).access().revoke(IntStream.range(0, 5_000)
                     .mapToObj(i -> TokenEntry.hashOf("job-" + i)).collect(Collectors.toSet()), "nightly-ci").join();
 
-            assertThat(run(node, ADMIN, "token add next")).returns(0, Invocation::exitCode).extracting(Invocation::err)
+            assertThat(run(node, ADMIN, "token add next --all-keys")).returns(0, Invocation::exitCode)
+                    .extracting(Invocation::err)
                     .asString().contains("5000 revocations use 52%");
             assertThat(run(node, ADMIN, "status").out()).contains("5000 revocations use 52%");
         }
@@ -185,7 +190,8 @@ final class StoredAccessIT {
             String job = issuer.sign(TestIssuer.claims(Instant.now()));
             String brief = run(node, job, "token add brief --allow admin --expires 2m").succeeded().strip();
             assertThat(List.of(job, brief))
-                    .allMatch(token -> run(node, token, "token add forever").err().contains("must not outlive"));
+                    .allMatch(token -> run(node, token, "token add forever --all-keys").err()
+                            .contains("must not outlive"));
 
             assertThat(node.get("/cluster/export", TokenFile.ADMIN).body()).contains("tokens").doesNotContain("brief");
             run(node, brief, "token revoke admin").succeeded();

@@ -19,13 +19,33 @@ final class TokenOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --prefix a/ --allow write --prefix b/ --allow read | every --allow     | write,read for the prefix "b/"
-            --prefix= --allow read                             | --prefix is empty | read for all keys
-            --prefix a/,b/ --json                              | comma in --prefix | for the prefix "a/,b/"
+            ci                                                 | --prefix, --rule or --all-keys
+            ci --allow read                                    | --prefix, --rule or --all-keys
+            ci --allow backup,delete                           | --prefix, --rule or --all-keys
+            --prefix= --allow read                             | --prefix must not be empty
+            --rule =read                                       | for access to all keys, use --all-keys
+            --prefix a/ --prefix=                              | --prefix must not be empty
+            --prefix a/ --allow write --prefix b/ --allow read | use --rule
+            --all-keys --prefix a/                             | must not be combined
+            --all-keys --rule a/=read                          | must not be combined
             """)
-    void warnsAndPrintsTheResultingRules(String options, String warning, String rule) {
+    void refusesOptionsThatWouldGrantMoreThanTheySay(String options, String error) {
+        assertThat(create(options)).returns(Failure.USAGE, Invocation::exitCode).returns("", Invocation::out)
+                .extracting(Invocation::err).asString().contains(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --all-keys                           | Allows read,write,delete for all keys
+            --all-keys --allow read              | Allows read for all keys
+            --allow backup                       | Allows backup for all keys
+            --allow read,write,delete,admin      | Allows read,write,delete,admin for all keys
+            --prefix a/ --prefix b/ --allow read | Allows read for the prefix "b/"
+            --prefix a/,b/ --json                | a comma in --prefix is part of the prefix
+            """)
+    void printsTheResultingRules(String options, String report) {
         assertThat(create(options)).returns(0, Invocation::exitCode).extracting(Invocation::err).asString()
-                .contains(warning, rule);
+                .contains(report);
     }
 
     @Test

@@ -18,8 +18,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
@@ -103,21 +101,6 @@ final class TransactionCommandIT {
         assertThat(txn(url, "{'then':[{'put':'k'}]}")).returns(Failure.FAILED, Invocation::exitCode)
                 .matches(run -> run.err().startsWith("Error: then[0]: a put must"));
         assertThat(Invocation.of(Map.of(), "txn", "missing.json").err()).contains("missing.json: no such file");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"404 | unknown-path | detail | must have version 0.5.0",
-            "403 | forbidden | detail | must have version 0.5.0", "403 | forbidden | outcome | Error: the cause",
-            "409 | transactions-off | outcome | Error: the cause"})
-    void distinguishesAnOldNodeFromARejection(int status, String type, String field, String message)
-            throws IOException {
-        try (FaultyProxy node = new FaultyProxy(gateway.port("local.server.port"))) {
-            node.use(exchange -> exchange.respond(status, "application/problem+json", new Json()
-                    .put("type", "/problems/" + type).put(field, "not-applied").put("detail", "the cause").toString()));
-            Invocation run = txn(node.url(), "{'then':[{'delete':'k'}]}");
-            assertThat(run.exitCode()).isEqualTo(Failure.FAILED);
-            assertThat(run.err()).contains(message).doesNotContain("may or may not");
-        }
     }
 
     private static Invocation txn(String urls, String input) {

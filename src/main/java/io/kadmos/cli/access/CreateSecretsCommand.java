@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import io.kadmos.cli.common.CliAction;
-import io.kadmos.cli.common.Digests;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.format.Digests;
 import io.kadmos.format.Json;
 
 /**

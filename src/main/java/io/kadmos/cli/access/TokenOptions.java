@@ -11,9 +11,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import io.kadmos.cli.common.Digests;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.format.Digests;
 import io.kadmos.format.Json;
 
 /** The rules of a new token, for {@code token create} and {@code token add}. */
@@ -24,10 +24,13 @@ final class TokenOptions {
     private static final Set<String> OF_CLUSTER = Set.of("monitor", "backup", "admin");
 
     @Option(names = "--prefix", paramLabel = "PREFIX",
-            description = "Limit the token to keys with this prefix. Repeatable. Default: all keys.")
+            description = "Limit the token to keys with this prefix. Repeatable.")
     List<String> prefixes = new ArrayList<>();
 
-    @Option(names = "--allow", split = ",", paramLabel = "PERMISSION", description = "For every --prefix, any of read,"
+    @Option(names = "--all-keys", description = "Instead of --prefix, let the token access every key.")
+    boolean isForAllKeys;
+
+    @Option(names = "--allow", split = ",", paramLabel = "PERMISSION", description = "For all prefixes, any of read,"
             + " write, delete, monitor, backup and admin. Default: read,write,delete.")
     List<String> permissions = List.of("read", "write", "delete");
 
@@ -53,7 +56,11 @@ final class TokenOptions {
     }
 
     List<Json> rules() {
+        if (isForAllKeys && !(prefixes.isEmpty() && ownRules.isEmpty())) {
+            throw Failure.usage("--all-keys must not be combined with --prefix or --rule");
+        }
         if (ownRules.isEmpty()) {
+            checkPrefixes();
             return (prefixes.isEmpty() ? List.of("") : prefixes).stream()
                     .map(each -> rule("--allow", each, permissions))
                     .toList();
@@ -64,15 +71,23 @@ final class TokenOptions {
         return ownRules.stream().map(TokenOptions::parseRule).toList();
     }
 
+    /** Rejects options that would grant more than they appear to. An admin can give itself all keys anyway. */
+    private void checkPrefixes() {
+        if (prefixes.contains("")) {
+            throw Failure.usage("--prefix must not be empty; for access to all keys, use --all-keys");
+        }
+        if (prefixes.isEmpty() && !isForAllKeys && !permissions.contains("admin")
+                && permissions.stream().anyMatch(OF_KEYS::contains)) {
+            throw Failure.usage("the keys of the token must be given with --prefix, --rule or --all-keys");
+        }
+        if (prefixes.size() > 1 && Set.copyOf(allowOptions()).size() > 1) {
+            throw Failure.usage("--allow must be given once, because it applies to every --prefix; to give each prefix"
+                    + " its own permissions, use --rule carts/=read,write --rule products/=read");
+        }
+    }
+
     /** Prints the resulting rules, and warns of options that probably mean something else than intended. */
     void explain(Terminal terminal) {
-        if (prefixes.size() > 1 && Set.copyOf(allowOptions()).size() > 1) {
-            terminal.warn("every --allow applies to every --prefix; to give each prefix its own permissions, use"
-                    + " --rule carts/=read,write --rule products/=read");
-        }
-        if (prefixes.contains("")) {
-            terminal.warn("--prefix is empty, so the token applies to all keys");
-        }
         if (rules().stream().anyMatch(rule -> rule.text("prefix").contains(","))) {
             terminal.warn("a comma in " + (ownRules.isEmpty() ? "--prefix" : "--rule")
                     + " is part of the prefix; repeat the option for several prefixes");
@@ -108,8 +123,8 @@ final class TokenOptions {
         int end = text.lastIndexOf('=');
         List<String> allowed = List.of(text.substring(end + 1).split(",", -1));
         if (end == 0 || (end < 0 && !OF_CLUSTER.containsAll(allowed))) {
-            throw Failure.usage(
-                    "--rule must have a prefix and its permissions, such as carts/=read,write, not \"" + text + "\"");
+            throw Failure.usage("--rule must have a prefix and its permissions, such as carts/=read,write, not \""
+                    + text + "\"; for access to all keys, use --all-keys");
         }
         return rule("--rule", text.substring(0, Math.max(0, end)), allowed);
     }

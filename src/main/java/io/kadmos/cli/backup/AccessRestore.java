@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -21,20 +21,24 @@ import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
-/** The options of {@code kadmos restore} that bring back a backup's tokens and policies, through the usual routes. */
+/** Brings back the revocations, tokens and policies of a backup, through the usual routes. */
 final class AccessRestore {
 
     /** Each change takes more than three seconds. */
     private static final int MAX_CONCURRENT_CHANGES = 8;
 
-    @Option(names = "--tokens", description = "Also restore the stored tokens and the revocations.")
+    @Option(names = "--tokens", description = "Also restore the stored tokens. A full restore always repeats the"
+            + " revocations.")
     boolean restoresTokens;
 
-    @Option(names = "--policies", description = "Also restore the stored policies.")
+    @Option(names = "--policies", description = "Restore the stored policies even if the cluster has keys or policies.")
     boolean restoresPolicies;
 
     @Mixin
     PolicyCommand.Consent consent = new PolicyCommand.Consent();
+
+    /** The hash of this command's token, if the backup has revoked it. */
+    private volatile @Nullable String ownToken;
 
     void checkOptions() {
         if ((consent.prunes || consent.replacesFiles) && !restoresPolicies) {
@@ -42,47 +46,113 @@ final class AccessRestore {
         }
     }
 
-    /** Applies what was requested from the field {@code access} of a backup's header, and warns of the rest. */
-    void run(Json backup, AccessRequests cluster, Terminal terminal) {
-        if (isSelected("policies", restoresPolicies, backup.has("policies"), terminal)) {
-            cluster.send(consent.toApply(Request.utf8(backup.text("policies"))), "prefixes");
+    /**
+     * Applies the field {@code access} of a backup's header. A full restore brings what protects the keys by itself.
+     *
+     * @param isEmpty whether the cluster has none of the selected keys
+     */
+    void beforeKeys(Json backup, Selection selection, boolean isEmpty, AccessRequests cluster, Terminal terminal) {
+        warnOfMissingParts(backup, selection, terminal);
+        Request policies = consent.toApply(Request.utf8(backup.text("policies")));
+        if (backup.has("policies") && restoresPolicies) {
+            cluster.send(policies, "prefixes");
             terminal.report("Restored the policies.");
+        } else if (backup.has("policies") && selection.isFull()) {
+            if (isEmpty && storeUnlessPresent(policies, cluster)) {
+                terminal.report("Restored the policies.");
+            } else {
+                terminal.warn("the backup's policies are not restored without --policies, because the cluster has "
+                        + (isEmpty ? "its own" : "keys"));
+            }
         }
-        if (isSelected("tokens", restoresTokens, hasTokens(backup), terminal)) {
+        List<String> revoked = backup.list("revoked", String.class);
+        if (!revoked.isEmpty() && (restoresTokens || selection.isFull())) {
+            restoreRevocations(revoked, cluster, terminal);
+        }
+        if (hasTokens(backup) && restoresTokens) {
             restoreTokens(backup, cluster, terminal);
         }
     }
 
-    /** Prints the warnings of {@link #run} that do not depend on the cluster. */
-    void preview(Json backup, Terminal terminal) {
-        var _ = isSelected("policies", restoresPolicies, backup.has("policies"), terminal);
-        if (isSelected("tokens", restoresTokens, hasTokens(backup), terminal)) {
+    /** Revokes the token of this command, if the backup has revoked it. No request can follow. */
+    void afterKeys(AccessRequests cluster, Terminal terminal) {
+        String hash = ownToken;
+        if (hash != null) {
+            try {
+                cluster.revokeOwn(hash);
+            } catch (ClientFailure failure) {
+                terminal.report("All keys are restored, but the token of this command may still work. With another"
+                        + " admin token, run: kadmos token revoke " + hash);
+                throw failure;
+            }
+            terminal.warn("the backup had revoked the token of this command, so that token is now revoked here too; use"
+                    + " another admin token, or see \"After a lockout\" in stored-access.md");
+        }
+    }
+
+    /** Prints the warnings of {@link #beforeKeys} that do not depend on the cluster. */
+    void preview(Json backup, Selection selection, Terminal terminal) {
+        warnOfMissingParts(backup, selection, terminal);
+        if (restoresTokens) {
             backup.list("tokens", Json.class).forEach(token -> obstacle(token, Set.of(), Set.of()).ifPresent(
                     reason -> terminal.warn("would skip the token " + token.text("name") + ", because " + reason)));
         }
     }
 
     private static boolean hasTokens(Json backup) {
-        return Stream.of("tokens", "revoked").anyMatch(name -> !backup.list(name, Object.class).isEmpty());
+        return !backup.list("tokens", Object.class).isEmpty();
     }
 
-    private static boolean isSelected(String what, boolean isRequested, boolean isInBackup, Terminal terminal) {
-        if (isRequested != isInBackup) {
-            terminal.warn(isRequested
-                    ? "the backup has no stored " + what
-                    : "the backup's " + (what.equals("tokens") ? "tokens and revocations" : what)
-                            + " are not restored without --" + what);
+    private void warnOfMissingParts(Json backup, Selection selection, Terminal terminal) {
+        if (restoresPolicies && !backup.has("policies")) {
+            terminal.warn("the backup has no stored policies");
         }
-        return isRequested && isInBackup;
+        if (restoresTokens && !hasTokens(backup)) {
+            terminal.warn("the backup has no stored tokens");
+        } else if (!restoresTokens && hasTokens(backup) && selection.isFull()) {
+            terminal.warn("the backup's tokens are not restored without --tokens");
+        }
+    }
+
+    /** Returns false if the cluster has stored policies (412), or a node has a policies file (409). */
+    private static boolean storeUnlessPresent(Request policies, AccessRequests cluster) {
+        return cluster.nodes().send(policies.header("If-None-Match", "*"), response -> response.status() != 409
+                && response.status() != 412 && response.jsonWith("prefixes").has("prefixes"));
+    }
+
+    private void restoreRevocations(List<String> revoked, AccessRequests cluster, Terminal terminal) {
+        Set<String> known;
+        try {
+            known = values(cluster.listTokens(), "revoked", "sha256");
+        } catch (ClientFailure failure) {
+            if (failure.status() != 403 || restoresTokens) {
+                throw failure;
+            }
+            terminal.warn("the backup's revocations are not restored: " + failure.getMessage());
+            return;
+        }
+        // Any one revocation is repeated, because it also completes those that an earlier attempt left unfinished.
+        sendAll(revoked.stream().filter(hash -> !known.contains(hash) || hash.equals(revoked.getFirst())).toList(),
+                hash -> revokeUnlessOwn(hash, cluster));
+        terminal.report(ownToken == null
+                ? "Restored " + revoked.size() + " revocations."
+                : "Restored " + (revoked.size() - 1) + " revocations. The token of this command is revoked last.");
+    }
+
+    private Json revokeUnlessOwn(String hash, AccessRequests cluster) {
+        try {
+            return cluster.revoke(hash);
+        } catch (ClientFailure failure) {
+            if (failure.status() != 409 || !failure.getMessage().contains("revoke itself")) {
+                throw failure;
+            }
+            ownToken = hash;
+            return new Json();
+        }
     }
 
     /** A token that the cluster has keeps its rules, which may have been narrowed since the backup. */
     private static void restoreTokens(Json backup, AccessRequests cluster, Terminal terminal) {
-        Set<String> known = values(cluster.listTokens(), "revoked", "sha256");
-        List<String> revoked = backup.list("revoked", String.class);
-        // Any one revocation is repeated, because it also completes those that an earlier attempt left unfinished.
-        sendAll(revoked.stream().filter(hash -> !known.contains(hash) || hash.equals(revoked.getFirst())).toList(),
-                cluster::revoke);
         Json present = cluster.listTokens();
         Set<String> allRevoked = values(present, "revoked", "sha256");
         Set<String> hashes = values(present, "tokens", "sha256");
@@ -95,7 +165,7 @@ final class AccessRestore {
                     () -> missing.add(token));
         }
         sendAll(missing, cluster::putToken);
-        terminal.report("Restored " + missing.size() + " tokens and " + revoked.size() + " revocations.");
+        terminal.report("Restored " + missing.size() + " tokens.");
         if (!missing.isEmpty()) {
             terminal.warn("a new cluster does not know the revocations after the backup; check kadmos token list");
         }

@@ -32,6 +32,7 @@ public final class BackupScan {
 
     static final BackupFormat FORMAT = new BackupFormat(new KeyNames(Key.MAX_BYTES), Body.MAX_VALUE_BYTES);
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final String NOT_A_LINE = "a line must be a JSON object, and the file must be plain or gzip";
 
     private final JsonParser parser;
     /** The header, and the line that announces version 2 once it has been read. */
@@ -67,7 +68,7 @@ public final class BackupScan {
                 structure.accept(null);
                 return null;
             }
-            require(token == JsonToken.START_OBJECT, "a line must be a JSON object");
+            require(token == JsonToken.START_OBJECT, NOT_A_LINE);
             Json line = Json.read(parser);
             check(line);
             lines++;
@@ -115,7 +116,16 @@ public final class BackupScan {
         }
         return e instanceof JacksonIOException && e.getCause() instanceof IOException cause
                 ? cause
-                : new IOException("line " + e.getLocation().getLineNr() + ": a line must be a JSON object", e);
+                : new IOException("line " + e.getLocation().getLineNr() + ": " + NOT_A_LINE, e);
+    }
+
+    /** Reads and verifies all remaining lines. */
+    BackupScan readToEnd() throws IOException {
+        Json line = next();
+        while (line != null) {
+            line = next();
+        }
+        return this;
     }
 
     /** Reads until this many lines have been read. */

@@ -17,21 +17,22 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.kadmos.cli.common.Digests;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
-import io.kadmos.format.Json;
+import io.kadmos.format.Digests;
 
 /**
  * The backups that {@code kadmos backup} has named in one directory, for one prefix. Only backups of the same cluster
  * ID are ever deleted, so that the backups of a new, empty cluster cannot displace those of the cluster it replaces.
+ * Backups that are not consistent have names of their own, and do not count.
  */
 record BackupSeries(Path directory, String prefix) {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'")
             .withZone(ZoneOffset.UTC);
     private static final String SUFFIX = ".ndjson.gz";
+    private static final String INCONSISTENT = BackupFile.inconsistent(Path.of(SUFFIX)).toString();
     private static final int PREFIX_HASH_BYTES = 4;
 
     static List<Path> regularFilesIn(Path directory) throws IOException {
@@ -55,20 +56,55 @@ record BackupSeries(Path directory, String prefix) {
     }
 
     /**
-     * Deletes all but the newest backups. The given backup always stays, and so does the newest consistent one.
+     * Checks, before a backup gets its name, that it would displace no better one.
+     *
+     * @throws Failure if the backup has no keys, and {@link #prune} would delete one that has
+     */
+    void requireNoLoss(Path newest, BackupScan backup, int keep, Terminal terminal) throws IOException {
+        if (backup.keys() == 0) {
+            for (Path file : surplus(newest, backup, keep, true, terminal)) {
+                new BackupFile(file).requireReplaceableBy(backup);
+            }
+        }
+    }
+
+    /**
+     * Deletes all but the newest backups. The given backup always stays.
      *
      * @param isDurable false if a power failure may still undo the rename of the given backup, so that it cannot
      *        replace the previous one
      */
     List<Path> prune(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
-        List<Path> older;
+        List<Path> deleted = surplus(newest, backup, keep, isDurable, terminal);
         try {
-            older = olderThan(newest, backup.clusterId(), terminal);
+            for (Path file : deleted) {
+                Files.delete(file);
+            }
+            return deleted;
+        } catch (IOException e) {
+            throw Failure.cannot("delete older backups after writing " + newest, e);
+        }
+    }
+
+    /** A backup that is not consistent displaces only others of its kind. Any backup displaces those. */
+    private List<Path> surplus(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
+        List<Path> inconsistent;
+        List<Path> older;
+        List<Path> empty = new ArrayList<>();
+        try {
+            older = backup.isConsistent() ? olderThan(newest, SUFFIX, backup.clusterId(), terminal) : List.of();
+            for (Path file : older) {
+                if (backup.keys() > 0 && !new BackupFile(file).hasKeys()) {
+                    empty.add(file);
+                }
+            }
+            inconsistent = isDurable ? olderThan(newest, INCONSISTENT, backup.clusterId(), terminal) : List.of();
         } catch (IOException e) {
             terminal.warn(Failure.cannot("list " + directory + ", so no older backup was deleted", e).getMessage());
             return List.of();
         }
-        List<Path> deleted = new ArrayList<>(older.stream().skip(keep - 1L).toList());
+        List<Path> deleted = new ArrayList<>( // empty backups go first
+                older.stream().sorted(Comparator.comparing(empty::contains)).skip(keep - 1L).toList());
         if (!isDurable && !older.isEmpty() && deleted.remove(older.getFirst())) {
             terminal.report("Keeping " + older.getFirst() + ", the previous backup.");
         }
@@ -77,24 +113,17 @@ record BackupSeries(Path directory, String prefix) {
                     .filter(deleted::remove)
                     .ifPresent(file -> terminal.report("Keeping " + file + ", the newest complete backup."));
         }
-        if (!(isDurable && backup.isConsistent()) && !deleted.isEmpty()) {
+        if (!isDurable && !deleted.isEmpty()) {
             older.stream().filter(file -> is(BackupScan::isConsistent, file, terminal)).findFirst()
                     .filter(deleted::remove)
                     .ifPresent(file -> terminal.report("Keeping " + file + ", the newest consistent backup."));
         }
-        try {
-            for (Path file : deleted) {
-                Files.delete(file);
-            }
-            return List.copyOf(deleted);
-        } catch (IOException e) {
-            throw Failure.cannot("delete older backups after writing " + newest, e);
-        }
+        return Stream.concat(deleted.stream(), inconsistent.stream()).toList();
     }
 
     /** The other backups of a cluster, newest first. */
-    private List<Path> olderThan(Path newest, String clusterId, Terminal terminal) throws IOException {
-        Pattern name = Pattern.compile(namePrefix() + "\\d{8}T\\d{6}\\.\\d{3}Z" + Pattern.quote(SUFFIX));
+    private List<Path> olderThan(Path newest, String suffix, String clusterId, Terminal terminal) throws IOException {
+        Pattern name = Pattern.compile(namePrefix() + "\\d{8}T\\d{6}\\.\\d{3}Z" + Pattern.quote(suffix));
         return regularFilesIn(directory).stream().sorted(Comparator.reverseOrder())
                 .filter(file -> !file.equals(newest) && name.matcher(String.valueOf(file.getFileName())).matches()
                         && isOf(clusterId, file, terminal))
@@ -104,12 +133,7 @@ record BackupSeries(Path directory, String prefix) {
     /** Reads the whole file, because only its last line says so, and the checksum of gzip follows that line. */
     private static boolean is(Predicate<BackupScan> quality, Path file, Terminal terminal) {
         try (InputStream in = Files.newInputStream(file)) {
-            BackupScan backup = new BackupScan(in);
-            Json line = backup.next();
-            while (line != null) {
-                line = backup.next();
-            }
-            return quality.test(backup);
+            return quality.test(new BackupScan(in).readToEnd());
         } catch (IOException e) {
             terminal.report("Warning: " + file + " cannot be verified: " + ClientFailure.describe(e));
             return false;

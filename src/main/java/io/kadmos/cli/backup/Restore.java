@@ -3,6 +3,7 @@ package io.kadmos.cli.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
@@ -19,15 +20,16 @@ import io.kadmos.format.Json;
 final class Restore implements AutoCloseable {
 
     private final Source source;
-    private final String prefix;
-    private final boolean keepsExisting;
+    private final Selection selection;
+    /** The parameter {@code existing}; null if no key is expected to exist. */
+    private final @Nullable String existing;
     private final String idempotencyKey = UUID.randomUUID().toString();
     private InputStream file = InputStream.nullInputStream();
     private @Nullable BackupScan scan;
     /** Whether no request has read from the scan since the last part was confirmed. */
     private boolean isScanAtNextPart;
     private long confirmedLines;
-    private long imported;
+    private final AtomicLong imported = new AtomicLong();
     private long skipped;
 
     /** Opens the backup at its beginning. */
@@ -37,38 +39,59 @@ final class Restore implements AutoCloseable {
         InputStream open() throws IOException;
     }
 
-    Restore(Source source, String prefix, boolean keepsExisting) {
+    Restore(Source source, Selection selection, @Nullable String existing) {
         this.source = source;
-        this.prefix = prefix;
-        this.keepsExisting = keepsExisting;
+        this.selection = selection;
+        this.existing = existing;
     }
 
-    /** Returns the response to the last part, with the counts of all parts. */
-    Json run(Nodes nodes, Terminal terminal) {
+    /**
+     * Returns the response to the last part, with the counts of all parts. After a failure or a signal, it reports how
+     * far it got.
+     *
+     * @param keys the number of selected keys
+     */
+    Json run(Nodes nodes, long keys, Terminal terminal) {
+        Thread hook = new Thread(() -> terminal.report("Interrupted. " + progress(keys)));
+        Runtime.getRuntime().addShutdownHook(hook);
         try {
-            while (true) {
-                Json result = nodes.resume(this::request, response -> response.jsonWith("imported"));
-                imported += result.number("imported");
-                skipped += result.number("skipped");
-                if (scan == null || scan.hasEnded()) {
-                    return result.put("imported", imported).put("skipped", skipped);
-                }
-                confirmedLines = scan.lines();
-                isScanAtNextPart = true;
-            }
+            return sendParts(nodes);
         } catch (ClientFailure failure) {
-            if (confirmedLines > 0) {
-                terminal.report(
-                        "The first " + confirmedLines + " lines are restored, with " + imported + " keys. Counts"
-                                + " and line numbers in the error refer to the part after them.");
-            }
+            terminal.report(progress(keys) + (confirmedLines == 0
+                    ? ""
+                    : " Counts and line numbers in the error refer to the part after line " + confirmedLines + "."));
             throw failure;
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException _) {
+                // A signal has arrived, and the hook reports it.
+            }
         }
     }
 
+    private Json sendParts(Nodes nodes) {
+        while (true) {
+            Json result = nodes.resume(this::request, response -> response.jsonWith("imported"));
+            imported.addAndGet(result.number("imported"));
+            skipped += result.number("skipped");
+            if (scan == null || scan.hasEnded()) {
+                return result.put("imported", imported.get()).put("skipped", skipped);
+            }
+            confirmedLines = scan.lines();
+            isScanAtNextPart = true;
+        }
+    }
+
+    private String progress(long keys) {
+        return "The restore is incomplete: " + imported + " of " + keys + " keys are confirmed, and up to "
+                + BackupPart.LINES + " more may be written. To continue, repeat the command with "
+                + ("replace".equals(existing) ? "--yes." : "--keep-existing.");
+    }
+
     private Request request() {
-        BackupPart part = new BackupPart(scanAtNextPart(), prefix);
-        return new Request("POST", "/cluster/import").parameter("existing", keepsExisting ? "keep" : null)
+        BackupPart part = new BackupPart(scanAtNextPart(), selection);
+        return new Request("POST", "/cluster/import").parameter("existing", existing)
                 .header("Idempotency-Key", idempotencyKey).slow().header("Content-Type", "application/x-ndjson")
                 .body(new Request.Body(() -> part, -1));
     }

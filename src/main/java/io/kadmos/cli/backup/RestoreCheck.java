@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.client.internal.ClientFailure;
@@ -27,19 +30,22 @@ final class RestoreCheck {
     private final BackupScan backup;
     private Json longestKey = new Json();
     private Json largestValue = new Json();
+    private final SortedSet<String> missingKeys = new TreeSet<>();
     private long selectedKeys;
+    private @Nullable String folder;
 
     RestoreCheck(BackupScan backup) {
         this.backup = backup;
     }
 
-    /** Reads the whole backup, and checks the lines that a restore of this prefix sends. */
-    void read(String prefix, Consumer<String> permanentLocks) throws IOException {
+    /** Reads the whole backup, and checks the lines that a restore of this selection sends. */
+    void read(Selection selection, Consumer<String> permanentLocks) throws IOException {
+        missingKeys.addAll(selection.keys());
         boolean isSelected = false;
         long keys = 0;
         try {
             for (Json line = backup.next(); line != null; line = backup.next()) {
-                isSelected = line.has("key") ? line.text("key").startsWith(prefix) : isSelected;
+                isSelected = line.has("key") ? selection.includes(line.text("key")) : isSelected;
                 selectedKeys += isSelected ? backup.keys() - keys : 0; // an aborted large value does not count
                 keys = backup.keys();
                 if (line.has("key") ? isSelected : line.has("aborted")) {
@@ -47,6 +53,8 @@ final class RestoreCheck {
                     BackupFormat.checkExpiry(line.has("key") && line.has("expiresAt")
                             ? Instant.parse(line.text("expiresAt"))
                             : null, InstantSource.system());
+                    missingKeys.remove(line.text("key"));
+                    noteFolder(line);
                     noteLock(line, permanentLocks);
                     longestKey = keyBytes(line) > keyBytes(longestKey) ? line : longestKey;
                     largestValue = valueBytes(line) > valueBytes(largestValue) ? line : largestValue;
@@ -57,9 +65,25 @@ final class RestoreCheck {
         }
     }
 
-    /** The number of keys with the prefix. */
+    /** The number of selected keys. */
     long selectedKeys() {
         return selectedKeys;
+    }
+
+    /** The keys that the selection names, and that the backup lacks. */
+    SortedSet<String> missingKeys() {
+        return missingKeys;
+    }
+
+    /** The deepest folder that holds all selected keys. */
+    String folder() {
+        return folder == null ? "" : folder;
+    }
+
+    private void noteFolder(Json line) {
+        if (line.has("key")) {
+            folder = Selection.commonFolder(folder == null ? line.text("key") : folder, line.text("key"));
+        }
     }
 
     private static void noteLock(Json line, Consumer<String> permanentLocks) {
@@ -76,12 +100,21 @@ final class RestoreCheck {
         return line.has("value") ? BackupStructure.decodedBytes(line.text("value")) : line.number("length");
     }
 
-    /** Imports the longest key and the largest value as expired or aborted, which a node checks and then skips. */
+    /**
+     * Imports the longest key and the largest value as expired or aborted, which a node checks and then skips. The
+     * trial has the ID of the receiving cluster, because any other ID would raise the fencing tokens.
+     */
     void tryLimits(Nodes nodes) {
         for (Json line : Stream.of(longestKey, largestValue).distinct().filter(each -> each.has("key")).toList()) {
-            String trial = backup.preamble().getFirst() + "\n" + (line.has("value")
-                    ? new Json().putAll(line).put("expiresAt", Instant.EPOCH) + "\n{\"keys\":1}\n"
-                    : "{\"kadmos\":2}\n" + line + "\n{\"aborted\":\"trial\"}\n{\"keys\":0}\n");
+            String own = nodes.send(new Request("GET", "/cluster"), response -> response.jsonWith("cluster"))
+                    .object("cluster").text("id");
+            if (own.isEmpty()) {
+                throw new Failure("nothing was written, because the node has not joined a cluster yet");
+            }
+            String trial = new Json().putAll(backup.preamble().getFirst()).put("clusterId", own) + "\n"
+                    + (line.has("value")
+                            ? new Json().putAll(line).put("expiresAt", Instant.EPOCH) + "\n{\"keys\":1}\n"
+                            : "{\"kadmos\":2}\n" + line + "\n{\"aborted\":\"trial\"}\n{\"keys\":0}\n");
             nodes.send(new Request("POST", "/cluster/import").parameter("existing", "keep").slow()
                     .header("Content-Type", "application/x-ndjson")
                     .body(Request.Body.of(trial.getBytes(StandardCharsets.UTF_8))),

@@ -4,18 +4,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import io.kadmos.cli.access.AccessRequests;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.cli.common.ObservedStream;
 import io.kadmos.cli.common.StandardInput;
 import io.kadmos.cli.common.Terminal;
@@ -24,7 +26,7 @@ import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 
 /** {@code kadmos restore}. */
-@Command(description = "Import the keys of a backup. Overwrites keys that exist, and deletes none.", footer = {
+@Command(description = "Import the keys of a backup. Overwrites keys only with consent, and deletes none.", footer = {
         "%nThe whole file is verified before any key is written. If a node fails, the import continues",
         "on the next one, and each key is still written only once.", "%nExamples:",
         "  kadmos restore backup.ndjson.gz", "  gpg --decrypt backup.gpg | kadmos restore -"})
@@ -34,8 +36,13 @@ public final class RestoreCommand implements CliAction {
             + " is read from standard input, and a pipe is first copied to the temporary directory.")
     Path file = Path.of("");
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Import only the keys with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", converter = NotEmpty.class,
+            description = "Import only the keys with this prefix.")
     String prefix = "";
+
+    @Option(names = "--key", paramLabel = "KEY", converter = NotEmpty.class,
+            description = "Import only this key. May be repeated.")
+    List<String> keys = new ArrayList<>();
 
     @Option(names = "--keep-existing", description = "Leave keys that exist unchanged.")
     boolean keepsExisting;
@@ -43,14 +50,15 @@ public final class RestoreCommand implements CliAction {
     @Option(names = "--allow-partial", description = "Import the backup even if it lacks corrupt keys.")
     boolean allowsPartial;
 
-    @Option(names = {"-y", "--yes"}, description = "Do not ask before overwriting keys. Only a terminal is asked.")
+    @Option(names = "--allow-inconsistent", description = "Import the backup even if it is not a snapshot of one"
+            + " moment.")
+    boolean allowsInconsistent;
+
+    @Option(names = {"-y", "--yes"}, description = "Overwrite keys that exist, without asking.")
     boolean isConfirmed;
 
     @Option(names = "--dry-run", description = "Only verify the file. This needs no cluster.")
     boolean isDryRun;
-
-    @Spec
-    CommandSpec command = CommandSpec.create();
 
     @Mixin
     AccessRestore access = new AccessRestore();
@@ -61,13 +69,13 @@ public final class RestoreCommand implements CliAction {
     @Override
     public void run(Terminal terminal) {
         access.checkOptions();
+        if (!prefix.isEmpty() && !keys.isEmpty()) {
+            throw Failure.usage("--prefix and --key must not be combined");
+        }
         if (readsInput() && (options.consumesInput(terminal) || StandardInput.isClosed(terminal))) {
             throw Failure.usage("with -, standard input must be open, and must not also hold a credential");
         }
         Nodes nodes = isDryRun ? null : options.connect(terminal);
-        if (prefix.isEmpty() && command.commandLine().getParseResult().hasMatchedOption("--prefix")) {
-            terminal.warn("--prefix is empty, which selects all keys of the backup");
-        }
         try (StandardInput input = StandardInput.withoutLimit(terminal)) {
             if (readsInput()) {
                 Request.Body body = input.read();
@@ -87,42 +95,46 @@ public final class RestoreCommand implements CliAction {
         return file.toString().equals("-");
     }
 
+    private Selection selection() {
+        return new Selection(prefix, Set.copyOf(keys));
+    }
+
     private String name() {
         return readsInput() ? "standard input" : file.toString();
     }
 
     private void run(Content content, @Nullable Nodes nodes, Terminal terminal) {
         BackupScan backup;
-        long selectedKeys;
+        RestoreCheck check;
         try (InputStream in = content.open("verifying", terminal)) {
             backup = new BackupScan(in);
-            selectedKeys = verify(backup, nodes, terminal);
+            check = verify(backup, nodes, terminal);
         } catch (IOException e) {
-            throw Failure.cannot("restore " + name() + ", and nothing was written",
-                    ForeignFormat.explain(content.source()).map(reason -> new IOException(reason, e)).orElse(e));
+            throw Failure.cannot("restore " + name() + ", and nothing was written", e);
         }
         if (nodes != null) {
-            restore(content, backup, nodes, terminal);
+            restore(content, backup, check, nodes, terminal);
         } else {
-            access.preview(backup.access(), terminal);
+            access.preview(backup.access(), selection(), terminal);
             terminal.print(options.isJson
-                    ? new Json().put("keys", selectedKeys).put("consistent", backup.consistency().orElse(null))
+                    ? new Json().put("keys", check.selectedKeys()).put("consistent", backup.consistency().orElse(null))
                             .toString()
-                    : "Verified a backup with " + selectedKeys + " keys" + (prefix.isEmpty() ? "" : " under the prefix")
+                    : "Verified a backup with " + check.selectedKeys() + " keys"
+                            + (prefix.isEmpty() ? "" : " under the prefix")
                             + "; nothing was written");
         }
     }
 
-    private void restore(Content content, BackupScan backup, Nodes nodes, Terminal terminal) {
-        if (!isConfirmed && !keepsExisting && terminal.isInteractive() && mayHaveKeys(nodes)) {
-            terminal.report("Keys that exist in the cluster get the values of the backup, and their current values are"
-                    + " lost. To leave them unchanged, add --keep-existing.");
-            terminal.confirm("Overwrite existing keys" + (prefix.isEmpty() ? "" : " under " + prefix) + "?", false);
-        }
-        access.run(backup.access(), new AccessRequests(nodes), terminal);
+    private void restore(Content content, BackupScan backup, RestoreCheck check, Nodes nodes, Terminal terminal) {
+        // The backup of a prefix does not name that prefix. Only a full backup has policies, which concern all keys.
+        boolean isFolder = selection().isFull() && !backup.access().has("policies");
+        List<String> present = (isFolder ? new Selection(check.folder(), Set.of()) : selection()).someExistingIn(nodes);
+        String existing = consent(present, terminal);
+        AccessRequests cluster = new AccessRequests(nodes);
+        access.beforeKeys(backup.access(), selection(), present.isEmpty(), cluster, terminal);
         Json result;
-        try (Restore restore = new Restore(() -> content.open("restoring", terminal), prefix, keepsExisting)) {
-            result = restore.run(nodes, terminal);
+        try (Restore restore = new Restore(() -> content.open("restoring", terminal), selection(), existing)) {
+            result = restore.run(nodes, check.selectedKeys(), terminal);
         } catch (IOException e) {
             throw Failure.cannot("close " + name(), e);
         }
@@ -130,13 +142,42 @@ public final class RestoreCommand implements CliAction {
                 ? result.put("consistent", backup.consistency().orElse(null)).toString()
                 : "Restored " + result.number("imported") + " keys; skipped " + result.number("skipped")
                         + (keepsExisting ? " existing or expired keys" : " expired keys"));
+        access.afterKeys(cluster, terminal);
     }
 
-    /** Returns the number of keys with the prefix. */
-    private long verify(BackupScan backup, @Nullable Nodes nodes, Terminal terminal) throws IOException {
+    /**
+     * Returns the parameter {@code existing} of the import. Without it, a node overwrites no key that was missed here.
+     *
+     * @throws Failure if keys are present, and the user has not said what becomes of them
+     */
+    private @Nullable String consent(List<String> present, Terminal terminal) {
+        if (keepsExisting) {
+            return "keep";
+        }
+        if (!isConfirmed && present.isEmpty()) {
+            return null;
+        }
+        String finding = "keys exist where the backup would be restored, such as " + String.join(", ", present);
+        if (!isConfirmed && (readsInput() || !terminal.isInteractive())) {
+            throw Failure.usage("nothing was changed, because " + finding + "; add --yes to overwrite them, or"
+                    + " --keep-existing to restore only the absent keys");
+        }
+        if (!isConfirmed) {
+            terminal.report("Some " + finding + ". To leave them unchanged, add --keep-existing.");
+            terminal.confirm("Overwrite existing keys" + (prefix.isEmpty() ? "" : " under " + prefix) + "?", false);
+        }
+        return "replace";
+    }
+
+    private RestoreCheck verify(BackupScan backup, @Nullable Nodes nodes, Terminal terminal) throws IOException {
         RestoreCheck check = new RestoreCheck(backup);
-        check.read(prefix, key -> terminal.warn("the backup has the lock " + key + " without a TTL; if its holder has"
-                + " released it since, delete that key after the restore"));
+        check.read(selection(),
+                key -> terminal.warn("the backup has the lock " + key + " without a TTL; if its holder has"
+                        + " released it since, delete that key after the restore"));
+        if (!check.missingKeys().isEmpty()) {
+            throw new Failure(Failure.NOT_FOUND,
+                    "nothing was written, because the backup lacks " + String.join(", ", check.missingKeys()));
+        }
         if (check.selectedKeys() == 0 && !prefix.isEmpty()) {
             terminal.warn("the backup has no key that starts with \"" + prefix + "\"");
         }
@@ -147,6 +188,10 @@ public final class RestoreCommand implements CliAction {
         if (omissions != null) {
             terminal.report("Warning: the backup lacks " + omissions);
         }
+        if (!backup.consistency().orElse(true) && !allowsInconsistent) {
+            throw new Failure(Failure.INCONSISTENT, "nothing was written, because the backup is not consistent, so it"
+                    + " can hold a part of a transaction; use another backup, or add --allow-inconsistent");
+        }
         if (nodes != null) {
             check.tryLimits(nodes);
         }
@@ -154,18 +199,7 @@ public final class RestoreCommand implements CliAction {
                 ? "The backup is consistent: it is a snapshot of one moment."
                 : "Warning: the backup is not consistent, so it can hold a part of a transaction.")
                 .orElse("The backup does not say whether it is consistent, so it may hold a part of a transaction."));
-        return check.selectedKeys();
-    }
-
-    /** True also if the keys cannot be listed, which a restore does not require. */
-    private boolean mayHaveKeys(Nodes nodes) {
-        return nodes.send(new Request("GET", "/kv/").prefix(prefix).parameter("limit", "1"), response -> {
-            if (response.status() != 200) {
-                return true;
-            }
-            Json page = response.json();
-            return !page.list("keys", Json.class).isEmpty() || page.has("next");
-        });
+        return check;
     }
 
     /** The bytes of a backup, which can be read several times. */

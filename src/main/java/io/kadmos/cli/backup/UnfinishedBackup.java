@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.cli.common.Digests;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.TemporaryFile;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.format.Digests;
 
 /**
  * The hidden file that a backup writes before it is renamed into place. Only its owner can read it.

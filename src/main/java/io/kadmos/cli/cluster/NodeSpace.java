@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import io.kadmos.cli.common.Sizes;
 import io.kadmos.format.Json;
 
-/** The disk space of a node in the response of {@code GET /cluster/nodes}. Nodes before 0.4.0 report none. */
+/** The disk space of a node in the response of {@code GET /cluster/nodes}. A silent node reports none. */
 record NodeSpace(Json node) {
 
     static final List<String> COLUMNS = List.of("USED", "RECLAIMABLE", "FREE");
@@ -38,7 +38,7 @@ record NodeSpace(Json node) {
                 + " get 507. Delete keys or other programs' files, enlarge its volume or add a node.");
     }
 
-    /** What to do about slots that wait for space, and about corrupt keys. Nodes before 0.7.0 report neither. */
+    /** What to do about slots that wait for space, and about corrupt keys. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         long slots = node.object("storage").number("slotsWaitingForSpace");

@@ -1,9 +1,5 @@
 package io.kadmos.cli.common;
 
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,23 +19,11 @@ public final class Arguments {
 
     private Arguments() {}
 
-    /**
-     * Java replaces bytes that it cannot decode before the program sees them, which would store another key or value.
-     *
-     * @param original the file in which Linux keeps the bytes of the arguments
-     */
-    public static void requireDecoded(List<String> arguments, Path original) {
-        if (arguments.stream().noneMatch(each -> each.indexOf('\uFFFD') >= 0)) {
-            return;
-        }
-        try {
-            var _ = Files.readString(original);
-        } catch (CharacterCodingException _) {
-            throw Failure.usage("arguments must be valid UTF-8; pass a binary value on standard input");
-        } catch (IOException _) { // another system, where only the locale can be checked
-        }
-        if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
-            throw Failure.usage("an argument has characters that the locale cannot represent; set LC_ALL=C.UTF-8");
+    /** Java replaces bytes that it cannot decode before the program sees them, which would store other data. */
+    public static void requireDecoded(List<String> arguments) {
+        if (arguments.stream().anyMatch(each -> each.indexOf('\uFFFD') >= 0)) {
+            throw Failure.usage("arguments must be valid UTF-8 without U+FFFD; set LC_ALL=C.UTF-8, or pass a binary"
+                    + " value on standard input");
         }
     }
 

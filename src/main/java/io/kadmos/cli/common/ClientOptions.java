@@ -73,6 +73,11 @@ public final class ClientOptions {
         return connect(terminal, "forever".equals(retryFor) ? FOREVER : retryTime());
     }
 
+    /** Like {@link #connectForReading}, but without {@code --retry-for}, no outage ends the command. */
+    public Nodes connectUntilInterrupted(Terminal terminal) {
+        return retryFor == null ? connect(terminal, FOREVER).retryingRefusals() : connectForReading(terminal);
+    }
+
     /** Nodes recognize the retry of a write for ten minutes. */
     private Duration retryTime() {
         int seconds;
@@ -82,7 +87,9 @@ public final class ClientOptions {
             seconds = -1;
         }
         if (seconds < 0 || seconds > MAX_RETRY_SECONDS) {
-            throw Failure.usage("--retry-for must be between 0 and 600 seconds, or forever for watch, not " + retryFor);
+            throw Failure
+                    .usage("--retry-for must be between 0 and 600 seconds, without a unit, or forever for watch and"
+                            + " sync --follow, not " + retryFor);
         }
         return Duration.ofSeconds(seconds);
     }

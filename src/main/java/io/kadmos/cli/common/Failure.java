@@ -13,6 +13,7 @@ public final class Failure extends ClientFailure {
     public static final int USAGE = 2;
     public static final int NOT_FOUND = 3;
     public static final int CONDITION_FAILED = 4;
+    public static final int INCONSISTENT = 5;
 
     private static final long serialVersionUID = 1;
 

@@ -58,6 +58,16 @@ public final class StandardInput implements Closeable {
         return start.length < IN_MEMORY_BYTES ? Request.Body.of(start) : copy(start, in);
     }
 
+    /** Whether the input is a redirected file, and not a pipe, a terminal or the null device of a background job. */
+    public boolean isFile() {
+        try {
+            return terminal.in() instanceof FileInputStream file && file.getChannel().position() >= 0
+                    && !terminal.isInput(Path.of("/dev/null"));
+        } catch (IOException _) { // a pipe has no position
+            return false;
+        }
+    }
+
     /** If the process starts without standard input, the first file that the JVM opens takes its place. */
     public static boolean isClosed(Terminal terminal) {
         return terminal.isInput(Path.of(System.getProperty("java.home"), "lib", "modules"));

@@ -257,11 +257,12 @@ public final class Terminal {
 
     /** Prints rows of equal length in aligned columns. */
     public void printTable(List<List<String>> rows) {
+        int[] widths = IntStream.range(0, rows.isEmpty() ? 0 : rows.getFirst().size())
+                .map(column -> rows.stream().mapToInt(each -> each.get(column).length()).max().orElseThrow()).toArray();
         for (List<String> row : rows) {
-            print(IntStream.range(0, row.size()).mapToObj(column -> {
-                int width = rows.stream().mapToInt(each -> each.get(column).length()).max().orElseThrow();
-                return row.get(column) + " ".repeat(width - row.get(column).length());
-            }).collect(Collectors.joining("  ")).stripTrailing());
+            print(IntStream.range(0, row.size())
+                    .mapToObj(column -> row.get(column) + " ".repeat(widths[column] - row.get(column).length()))
+                    .collect(Collectors.joining("  ")).stripTrailing());
         }
     }
 }

@@ -9,6 +9,7 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
@@ -34,7 +35,8 @@ public final class DeleteCommand implements CliAction {
     @Option(names = "--dry-run", description = "With --prefix, only show the preview.")
     boolean isDryRun;
 
-    @Option(names = "--if-match", paramLabel = "ETAG", description = "Delete only if the key has this ETag.")
+    @Option(names = "--if-match", paramLabel = "ETAG", converter = NotEmpty.class,
+            description = "Delete only if the key has this ETag.")
     @Nullable String ifMatch;
 
     @Mixin

@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.KeyListing;
 import io.kadmos.client.internal.Nodes;
@@ -24,10 +25,12 @@ import io.kadmos.format.Json;
         "  kadmos list config/ --snapshot --json --values"})
 public final class ListCommand implements CliAction {
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Default: all keys.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", converter = NotEmpty.class,
+            description = "Default: all keys.")
     @Nullable String prefixArgument;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "The same as the argument PREFIX.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", converter = NotEmpty.class,
+            description = "The same as the argument PREFIX.")
     @Nullable String prefixOption;
 
     @Mixin

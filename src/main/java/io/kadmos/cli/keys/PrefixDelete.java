@@ -2,6 +2,7 @@ package io.kadmos.cli.keys;
 
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +22,6 @@ import io.kadmos.format.Json;
 final class PrefixDelete {
 
     private static final String LINES = "application/x-ndjson";
-    private static final int PREVIEW_KEYS = 10;
 
     private final Nodes nodes;
     private final Terminal terminal;
@@ -41,12 +41,13 @@ final class PrefixDelete {
     Json run(boolean isConfirmed, boolean isDryRun) {
         requireReadable();
         var range = new KeyListing.Range(prefix, bounds.after, bounds.before, null, Long.MAX_VALUE, false);
+        DeletePreview preview = new DeletePreview(prefix, terminal);
         KeyListing.forEach(nodes, range, entry -> {
             bytes += entry.number("bytes");
-            if (++keys <= PREVIEW_KEYS + 1) {
-                terminal.report(keys <= PREVIEW_KEYS ? "  " + entry.text("key") : "  ...");
-            }
+            keys++;
+            preview.add(entry.text("key"));
         });
+        preview.endFolder();
         terminal.report(keys + " keys with " + Sizes.format(bytes) + " begin with " + prefix
                 + (bounds.areSet() ? " and are within the bounds" : ""));
         if (keys > 0 && !isDryRun) {
@@ -67,17 +68,23 @@ final class PrefixDelete {
                         .status());
     }
 
-    /** Applies the upper bound itself, because a node before version 0.6.0 ignores it. */
+    /** Applies the upper bound itself, so that no proxy or node that drops the parameter can widen a deletion. */
     private void deleteAll() {
         String after = bounds.after;
         do {
             Json page = nodes.send(new Request("GET", "/kv/").prefix(prefix).parameter("after", after),
                     response -> response.jsonWith("keys"));
             delete(page.list("keys", Json.class).stream().map(entry -> entry.text("key"))
-                    .filter(key -> !KeyListing.isPastBound(key, bounds.before)).toList());
+                    .filter(key -> !isPastBound(key)).toList());
             terminal.progress(Math.min(1, (double) deleted / keys), deleted + " keys deleted");
             after = page.has("next") ? page.text("next") : null;
-        } while (after != null && !KeyListing.isPastBound(after, bounds.before));
+        } while (after != null && !isPastBound(after));
+    }
+
+    /** Keys are ordered by their UTF-8 bytes, unlike Java's strings. */
+    private boolean isPastBound(String key) {
+        String before = bounds.before;
+        return before != null && Arrays.compareUnsigned(Request.utf8(key), Request.utf8(before)) >= 0;
     }
 
     /**
@@ -96,6 +103,9 @@ final class PrefixDelete {
         Set<String> remaining = new LinkedHashSet<>(batch);
         nodes.send(request.withIdempotencyKeys().slow(),
                 response -> {
+                    if (response.status() == 413) { // the node's limit is below the default
+                        return false;
+                    }
                     BufferedReader results = response.lines(LINES);
                     for (String key : batch) {
                         String line = results.readLine();

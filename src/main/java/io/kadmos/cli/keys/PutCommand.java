@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.cli.common.StandardInput;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
@@ -35,10 +36,12 @@ public final class PutCommand implements CliAction {
             description = "The value. If it is missing or -, all bytes of standard input.")
     @Nullable String value;
 
-    @Option(names = "--ttl", paramLabel = "DURATION", description = "Expire the value after a time such as 30s or 2h.")
+    @Option(names = "--ttl", paramLabel = "DURATION", converter = NotEmpty.class,
+            description = "Expire the value after a time such as 30s or 2h.")
     @Nullable String timeToLive;
 
-    @Option(names = "--if-match", paramLabel = "ETAG", description = "Write only if the key has this ETag.")
+    @Option(names = "--if-match", paramLabel = "ETAG", converter = NotEmpty.class,
+            description = "Write only if the key has this ETag.")
     @Nullable String ifMatch;
 
     @Option(names = "--if-absent", description = "Write only if the key does not exist.")
@@ -72,13 +75,9 @@ public final class PutCommand implements CliAction {
         }
         try (StandardInput input = new StandardInput(terminal)) {
             Request.Body body = input.read();
-            if (value != null && body.length() == 0) {
-                throw Failure.usage("VALUE is -, but standard input is empty; to store a dash, put -- before it, and"
-                        + " to store empty input, omit it");
-            }
-            if (body.length() == 0) {
-                terminal.report("Warning: storing an empty value, because VALUE is missing and standard input is"
-                        + " empty. A VALUE that starts with a dash must follow the argument --");
+            if (body.length() == 0 && !input.isFile()) { // as after a failed command in a pipe
+                throw Failure.usage("standard input is empty, so nothing was stored; to store an empty value, pass ''"
+                        + " as VALUE. A VALUE that starts with a dash must follow the argument --");
             }
             request.body(body);
             send(nodes, body.length() < StandardInput.IN_MEMORY_BYTES ? request : request.slow(), terminal);

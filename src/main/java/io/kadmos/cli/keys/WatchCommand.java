@@ -8,6 +8,7 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ChangeStream;
 import io.kadmos.client.internal.Request;
@@ -23,7 +24,8 @@ import io.kadmos.format.Json;
         "  kadmos watch config/ --initial --retry-for forever"})
 public final class WatchCommand implements CliAction {
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Default: all keys.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", converter = NotEmpty.class,
+            description = "Default: all keys.")
     String prefix = "";
 
     @Option(names = "--values", description = "With --json, include values of up to 64 KiB in Base64.")

@@ -139,6 +139,7 @@ record ImportFile(Path path, boolean requiresValues, @Nullable String format) {
         try {
             Json key = Json.read(parser);
             ImportSource source = sources.apply(key);
+            source.requireKnownFields(key);
             if (source.isEtcd()) {
                 etcdValues.accept(key.text("value").length());
             }

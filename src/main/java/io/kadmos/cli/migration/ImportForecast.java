@@ -23,7 +23,7 @@ final class ImportForecast {
     ImportForecast(Nodes nodes, Terminal terminal) {
         this.terminal = terminal;
         policies = nodes.send(new Request("GET", "/cluster/usage"), response -> {
-            if (response.status() == 403 || response.status() == 404) { // an old node lacks the route
+            if (response.status() == 403 || response.status() == 404) { // a proxy may lack the route
                 terminal.warn("the dry run cannot tell whether a policy will expire or refuse keys, because reading the"
                         + " policies needs the monitor permission");
                 return List.of();

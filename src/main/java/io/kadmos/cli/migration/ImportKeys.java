@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.format.Durations;
 import io.kadmos.format.Json;
@@ -27,11 +28,11 @@ final class ImportKeys {
             description = "etcd, consul or batch. Default: the format that the fields of the file show.")
     @Nullable String format;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX",
+    @Option(names = "--prefix", paramLabel = "PREFIX", converter = NotEmpty.class,
             description = "Import only the keys that have this prefix in the file.")
     @Nullable String prefix;
 
-    @Option(names = "--strip-prefix", paramLabel = "PREFIX",
+    @Option(names = "--strip-prefix", paramLabel = "PREFIX", converter = NotEmpty.class,
             description = "Remove this prefix from each key, such as the leading / of etcd's keys.")
     String strippedPrefix = "";
 
@@ -44,9 +45,6 @@ final class ImportKeys {
     private final Set<String> warnings = new LinkedHashSet<>();
     /** Whether a filter has already decoded etcd's keys. One key does not show that, because text can be Base64. */
     private boolean areKeysDecoded;
-    /** Whether the file has pairs of only a key and a value, and whether etcd could have written all their keys. */
-    private boolean hasPairs;
-    private boolean arePairsBase64 = true;
     private boolean hasKey;
     private boolean hasValue;
 
@@ -72,10 +70,6 @@ final class ImportKeys {
         if (removed > 0) {
             warnings.add("the file lacks " + removed + " keys that etcd has exported, as it does after a filter");
         }
-        if (format == null && hasPairs && arePairsBase64) {
-            warnings.add("keys look like Base64, so the file fits the formats of both etcd and Consul; they are stored"
-                    + " as they are written, as with --format consul. To decode them, import with --format etcd");
-        }
         read(file, entry -> {
             hasKey = true;
             if (entry.refusal() == null && entry.key().startsWith("/")) {
@@ -100,10 +94,6 @@ final class ImportKeys {
             areKeysDecoded = true;
             warnings.add("the keys of etcd are not Base64 in this file, so they are stored as they are written;"
                     + " the values must still be Base64, and are decoded");
-        }
-        if (source == ImportSource.CONSUL_EXPORT && !object.has("flags")) {
-            hasPairs = true;
-            arePairsBase64 &= isBase64;
         }
         if (Stream.of("namespace", "Namespace", "partition", "Partition").map(object::text)
                 .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {

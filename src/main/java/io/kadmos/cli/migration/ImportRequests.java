@@ -2,8 +2,10 @@ package io.kadmos.cli.migration;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -127,20 +129,28 @@ record ImportRequests(Nodes nodes) {
         List<Integer> small = IntStream.range(0, entries.size())
                 .filter(index -> entries.get(index).value().length <= BATCH_BYTES).boxed().toList();
         Map<Integer, T> results = new HashMap<>();
-        if (!small.isEmpty()) {
+        Deque<List<Integer>> batches = new ArrayDeque<>(small.isEmpty() ? List.of() : List.of(small));
+        while (!batches.isEmpty()) {
+            List<Integer> batch = batches.pop();
             byte[] body = Request.utf8(
-                    small.stream().map(index -> lineOf.apply(entries.get(index)) + "\n").collect(Collectors.joining()));
+                    batch.stream().map(index -> lineOf.apply(entries.get(index)) + "\n").collect(Collectors.joining()));
             Request request = new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body));
-            nodes.send(request.withIdempotencyKeys().slow(),
-                    response -> {
-                        BufferedReader lines = response.lines(LINES);
-                        for (int index : small) {
-                            Optional.ofNullable(lines.readLine())
-                                    .flatMap(line -> resultOf.apply(entries.get(index), response.parse(line)))
-                                    .ifPresent(result -> results.putIfAbsent(index, result));
-                        }
-                        return true;
-                    });
+            boolean isTooLarge = nodes.send(request.withIdempotencyKeys().slow(), response -> {
+                if (response.status() == 413) { // the node's limits are below the defaults
+                    return true;
+                }
+                BufferedReader lines = response.lines(LINES);
+                for (int index : batch) {
+                    Optional.ofNullable(lines.readLine())
+                            .flatMap(line -> resultOf.apply(entries.get(index), response.parse(line)))
+                            .ifPresent(result -> results.putIfAbsent(index, result));
+                }
+                return false;
+            });
+            if (isTooLarge && batch.size() > 1) {
+                batches.push(batch.subList(batch.size() / 2, batch.size()));
+                batches.push(batch.subList(0, batch.size() / 2));
+            }
         }
         return IntStream.range(0, entries.size())
                 .mapToObj(index -> results.computeIfAbsent(index, _ -> alone.apply(entries.get(index)))).toList();

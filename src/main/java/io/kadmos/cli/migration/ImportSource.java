@@ -1,5 +1,6 @@
 package io.kadmos.cli.migration;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,18 +41,43 @@ enum ImportSource {
         if (object.has("put")) {
             return BATCH_LINE;
         }
-        if (object.has("Key")) {
+        if (object.has("Key") && Stream.of("Flags", "CreateIndex", "ModifyIndex").anyMatch(object::has)) {
             return CONSUL_API;
         }
-        if (object.has("key") && !object.has("flags") && (object.isInteger("version")
-                || Stream.of("create_revision", "mod_revision", "lease").anyMatch(object::names))) {
+        if (object.has("key") && !object.has("flags")
+                && Stream.of("create_revision", "mod_revision").anyMatch(object::has)) {
             return ETCD_KEY;
         }
-        if (object.has("key") && (isInArray || object.has("flags"))) {
+        if (object.has("key") && object.has("flags")) {
             return CONSUL_EXPORT;
+        }
+        if (isInArray && (object.has("key") || object.has("Key"))) {
+            throw new ImportFile.Defect("the fields " + String.join(", ", object.allNames()) + " are not those of a"
+                    + " known format; " + FORMATS + ". If a filter has removed fields, name the format with --format");
         }
         throw new ImportFile.Defect("the field \"" + (isInArray ? "key" : "put") + "\" is missing; " + FORMATS
                 + ". If a filter has removed fields, name the format with --format");
+    }
+
+    /**
+     * Checks that an object has only fields of this source. Any other may change what the value means, like a TTL.
+     *
+     * @throws ImportFile.Defect if not
+     */
+    void requireKnownFields(Json object) {
+        List<String> known = switch (this) {
+            case ETCD_RANGE, ETCD_KEY -> List.of("key", "value", "create_revision", "mod_revision", "version", "lease");
+            case CONSUL_EXPORT -> List.of("key", "value", "flags", "namespace", "partition");
+            case CONSUL_API -> List.of("Key", "Value", "Flags", "Session", "CreateIndex", "ModifyIndex", "LockIndex",
+                    "Namespace", "Partition");
+            case BATCH_LINE -> List.copyOf(object.allNames()); // checked with their values
+        };
+        for (String name : object.allNames()) {
+            if (object.has(name) && !known.contains(name)) {
+                throw new ImportFile.Defect("a key of " + (isEtcd() ? "etcd" : "Consul") + " must not have the field \""
+                        + name + "\", which the import would ignore; remove it, or convert the file to batch lines");
+            }
+        }
     }
 
     boolean isEtcd() {

@@ -1,7 +1,6 @@
 package io.kadmos.cli.process;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +81,7 @@ public final class DevCommand {
         if (program.isEmpty() && arguments.contains("--")) {
             throw Failure.usage("COMMAND must follow the argument --");
         }
-        Arguments.requireDecoded(arguments, Path.of("/proc/self/cmdline"));
+        Arguments.requireDecoded(arguments);
         String url = node.apply(options.isEmpty() ? 0 : port(String.join(" ", options)))
                 .orElseThrow(() -> new Failure("the node has not started; if --port is in use, omit that option"));
         if (signalled.isDone()) {

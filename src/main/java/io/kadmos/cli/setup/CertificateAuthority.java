@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import io.kadmos.cli.common.TemporaryFile;
 
 /** A private certificate authority in one file, which issues the TLS certificates of nodes with Java's keytool. */
-record CertificateAuthority(Path file) {
+public record CertificateAuthority(Path file) {
 
     /** Browsers reject certificates that last much longer. */
     static final Duration NODE_VALIDITY = Duration.ofDays(730);
@@ -29,14 +29,14 @@ record CertificateAuthority(Path file) {
     private static final String NODE = "node";
 
     /** Creates the authority in a private directory. */
-    static CertificateAuthority create(Path file) throws IOException {
+    public static CertificateAuthority create(Path file) throws IOException {
         String name = "CN=Kadmos CA " + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
         generate(file, OWN, name, OWN_VALIDITY, List.of("-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign"));
         return new CertificateAuthority(file);
     }
 
     /** The certificate that clients must trust, as PEM. */
-    String certificate() throws IOException {
+    public String certificate() throws IOException {
         try {
             return pem("CERTIFICATE", load(file).getCertificate(OWN).getEncoded());
         } catch (GeneralSecurityException e) {
@@ -45,7 +45,7 @@ record CertificateAuthority(Path file) {
     }
 
     /** A new certificate for the hosts and for loopback, followed by its private key, as PEM. */
-    String issue(List<String> hosts) throws IOException {
+    public String issue(List<String> hosts) throws IOException {
         String names = Stream.concat(hosts.stream(), Stream.of("localhost", "127.0.0.1")).distinct()
                 .map(host -> (host.matches("[0-9.]+") ? "ip:" : "dns:") + host).collect(Collectors.joining(","));
         try (TemporaryFile copy = new TemporaryFile(Files.createTempFile(file.getParent(), "issuing", ".p12"))) {

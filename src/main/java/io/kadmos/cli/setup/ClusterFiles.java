@@ -18,15 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
-import io.kadmos.cli.common.Digests;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.format.Digests;
+import io.kadmos.format.Text;
 
 /**
  * The directory that {@code kadmos init} writes. All its files are private, and none is ever overwritten.
  *
  * @param zones the zone of each host that has one
  */
-record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones) {
+public record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones) {
 
     static final String CLIENT_SETTINGS = "admin.env";
     private static final String AUTHORITY = "ca.p12";
@@ -182,7 +183,8 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
         return Terminal.escape(text.replace("\\", "\\\\").replace("\"", "\\\""));
     }
 
-    private static String tokens(String token) {
+    /** A tokens file that gives this token all permissions. */
+    public static String tokens(String token) {
         return """
                 # "kadmos token add" stores further tokens in the cluster. Keep this file the same on all nodes.
                 tokens:
@@ -195,7 +197,8 @@ record ClusterFiles(Path directory, NodeLayout layout, Map<String, String> zones
     }
 
     static String read(Path file) throws IOException {
-        return Files.readString(file).replace("\uFEFF", "").strip();
+        return Text.of(Files.readAllBytes(file)).orElseThrow(() -> new IOException(file + " " + Text.ENCODINGS))
+                .strip();
     }
 
     private static String each(List<String> hosts, String format) {

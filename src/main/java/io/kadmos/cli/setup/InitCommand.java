@@ -33,6 +33,7 @@ public final class InitCommand implements CliAction {
 
     private static final int MAX_NODES = 250;
     private static final int MAX_HOST_LENGTH = 253;
+    private static final String INITIAL_MEMBERS = "kadmos.cluster.initial-members";
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1?[1-9]?[0-9]|10[0-9])";
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern HOST = Pattern
@@ -201,10 +202,18 @@ public final class InitCommand implements CliAction {
         SettingsFile former = files.settingsOf(host);
         terminal.print("Moved the former files to " + directory.resolve(files.replace(host).getFileName()));
         reportNode(files, host, terminal);
-        List<String> missing = former.namesMissingFrom(files.settingsOf(host));
+        SettingsFile written = files.settingsOf(host);
+        List<String> missing = former.namesMissingFrom(written);
         if (!missing.isEmpty()) {
             terminal.print("Its application.yml lacks these former settings: "
                     + Terminal.escape(String.join(", ", missing)));
+        }
+        List<String> changed = written.namesDifferingFrom(former); // without their values, which may be secret
+        if (!changed.isEmpty()) {
+            terminal.print("Its application.yml changes these settings: " + String.join(", ", changed));
+        }
+        if (changed.contains(INITIAL_MEMBERS)) {
+            terminal.print("Leave " + INITIAL_MEMBERS + " empty, because the new machine joins the existing cluster.");
         }
     }
 

@@ -49,4 +49,10 @@ record SettingsFile(Map<ConfigurationPropertyName, String> values) {
     List<String> namesMissingFrom(SettingsFile other) {
         return values.keySet().stream().filter(name -> !other.values.containsKey(name)).map(Object::toString).toList();
     }
+
+    /** The settings that the other file lacks, or has with another value. */
+    List<String> namesDifferingFrom(SettingsFile other) {
+        return values.entrySet().stream().filter(each -> !each.getValue().equals(other.values.get(each.getKey())))
+                .map(each -> each.getKey().toString()).toList();
+    }
 }

@@ -53,6 +53,24 @@ final class DiagnosisTest {
     }
 
     @Test
+    void warnsOfAProcessWithTheNameOfAMemberEvenDuringAnOutage() {
+        Diagnosis diagnosis = of(NO_QUORUM, "a active", "b suspect", "c suspect");
+        diagnosis.state().cluster().put("duplicateNodes",
+                List.of(new Json().put("name", "a").put("address", "10.0.0.9:7400")));
+
+        assertThat(diagnosis.warnings()).singleElement().asString().contains("10.0.0.9:7400 has the name a", "Stop");
+    }
+
+    @Test
+    void advisesNoRecoveryOfSlotsThatWaitForAStateTransfer() {
+        assertThat(advice(NO_QUORUM + ", \"waitingForTransfer\": 8", "a active", "b active waiting", "c active"))
+                .contains("8 of 8 slots", "state transfer", "Free disk space on b.")
+                .doesNotContain("recover", "data directory");
+        assertThat(advice(NO_QUORUM + ", \"waitingForTransfer\": 3", "a active", "b active", "c suspect"))
+                .contains("5 of 8 slots have no quorum", "3 of 8 slots", "state transfer");
+    }
+
+    @Test
     void advisesWaitingWhileAllNodesRun() {
         assertThat(of(TOO_FEW, "a active", "b active", "c active").problems()).singleElement().asString()
                 .contains("All nodes are running").doesNotContain("Start", "recover");
@@ -124,12 +142,6 @@ final class DiagnosisTest {
     }
 
     @Test
-    void mentionsAPossibleQuorumLossIfTheNodeDoesNotReportIt() {
-        assertThat(advice("\"active\": 8, \"underReplicated\": 8", "a active", "b suspect", "c suspect"))
-                .contains("If keys return 503, empty no data directory");
-    }
-
-    @Test
     void onlyWarnsOfSlotsThatWaitForSpace() {
         Diagnosis diagnosis = of("\"active\": 8, \"withoutQuorum\": 0", "a active", "b active waiting", "c active");
 
@@ -145,6 +157,7 @@ final class DiagnosisTest {
     private static Diagnosis of(String slots, String... nodes) {
         Json cluster = Json.parse("""
                 {"self": {"name": "a"}, "replicationFactor": 3, "slots": {"total": 8, %s}, "brokenLinks": [],
+                 "settled": true,
                  "placement": {"nodes": [{"id": "a"}, {"id": "b"}, {"id": "c"}]}}""".formatted(slots)).orElseThrow();
         return new Diagnosis(new ClusterState(cluster, Stream.of(nodes).map(node -> List.of(node.split(" ", -1)))
                 .map(words -> new Json().put("id", words.getFirst()).put("name", words.getFirst())

@@ -123,6 +123,21 @@ final class InitCommandTest {
     }
 
     @Test
+    void namesEverySettingWhoseValueAReplacementChanges() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a b c")).isZero();
+        Path settings = cluster.resolve("b/application.yml");
+        Files.writeString(settings, Files.readString(settings).replace("a:7400", "other:7400")
+                .replaceFirst("secret: .*", "secret: rotated").replace("mode: token", ""));
+
+        assertThat(run(cluster, "--replace b")).as("%s", errors).isZero();
+
+        assertThat(output).asString().contains("changes these settings: kadmos.cluster.secret,"
+                + " kadmos.cluster.initial-members, kadmos.peer.seeds, kadmos.http.auth.mode" + System.lineSeparator(),
+                "Leave kadmos.cluster.initial-members empty").doesNotContain("rotated");
+    }
+
+    @Test
     void aSecondRenewalOnOneDayTakesTheNameOfTheFirstAndKeepsItsFile() throws IOException {
         Path cluster = directory.resolve("cluster");
         assertThat(run(cluster, "a")).isZero();
