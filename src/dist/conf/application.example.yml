@@ -22,7 +22,7 @@ kadmos:
     # The address at which other nodes reach this one. Set it if the machine has several.
     #advertised-host: host-0
 
-  # Without tokens, anyone who can reach the client port has full access.
+  # Without a mode, the node serves only clients on loopback. With "none", anyone has full access.
   # "kadmos token create" prints a token and its entry for the file.
   #http:
   #  auth:

@@ -83,12 +83,23 @@ final class CommandLineIT {
                         + Base64.getEncoder().encodeToString(("" + i).getBytes(StandardCharsets.UTF_8)) + "\"}\n")
                 .collect(Collectors.joining("", "{\"kadmos\":1,\"cluster\":\"c\",\"clusterId\":\"\","
                         + "\"startedAt\":\"2026-01-01T00:00:00Z\"}\n", "{\"keys\":" + KEYS + "}\n")));
-        Command restore = start("a,b", "restore", file.toString(), "--retry-for=300");
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20))
-                .until(() -> cluster.node("b").get("key/0").statusCode() == 200);
+        Command interrupted = start("a", "restore", file.toString());
+        awaitKey("key/0");
+        interrupted.process().destroy();
+        assertThat(interrupted.exitCode()).isNotZero();
+        assertThat(interrupted.err()).contains("Interrupted", " of " + KEYS + " keys", "--keep-existing");
+
+        start("b", "delete", "key/0").succeeded();
+        Command restore = start("a,b", "restore", file.toString(), "--retry-for=300", "--yes");
+        awaitKey("key/0");
         cluster.node("a").kill();
         assertThat(restore.succeeded()).startsWith("Restored " + KEYS + " keys");
         assertThat(restore.err()).contains("retrying");
+    }
+
+    private void awaitKey(String key) {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20))
+                .until(() -> cluster.node("b").get(key).statusCode() == 200);
     }
 
     private void deleteWhileANodeIsDown() throws Exception {

@@ -262,6 +262,7 @@ final class LockCommandIT {
         ProcessBuilder builder = new ProcessBuilder(concat(List.of("setsid", "env", "--default-signal"), line))
                 .directory(directory.toFile()).redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("JAVA_HOME", JavaCommand.home());
+        builder.environment().put("KADMOS_CLIENT_CACHE", "off");
         commands.add(new Command(builder.start(), out, err));
         return commands.getLast();
     }

@@ -41,7 +41,7 @@ final class ProceduresIT {
     /** These sections need a build, Docker, a second version or a cluster that is not from {@code kadmos init}. */
     private static final List<String> NOT_RUN = List.of("building-the-archive", "installing-another-version", "docker",
             "faster-startup", "turning-on-tokens-by-hand", "tls-and-client-certificates", "adding-a-node",
-            "rolling-upgrade", "routes");
+            "rolling-upgrade");
 
     @Test
     void everyStepWorksOnASecureClusterAndEveryCheckCanFail(@TempDir Path directory) throws Exception {

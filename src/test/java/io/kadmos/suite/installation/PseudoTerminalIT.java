@@ -51,7 +51,7 @@ final class PseudoTerminalIT {
         Path recorded = Files.writeString(directory.resolve("recorded"),
                 inTerminal("backup - --prefix kept/ 2> /dev/null").succeeded());
         for (Path file : new Path[]{piped, recorded}) {
-            assertThat(Invocation.of(Map.of("KADMOS_URL", url), "restore", file.toString()).succeeded())
+            assertThat(Invocation.of(Map.of("KADMOS_URL", url), "restore", file.toString(), "--yes").succeeded())
                     .startsWith("Restored 1 keys");
         }
     }
