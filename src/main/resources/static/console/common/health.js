@@ -11,7 +11,7 @@ export function healthOf({ cluster, slots, settled, brokenLinks, replicationFact
   const copies = isSingle ? `. A single node keeps one copy, and ${replicationFactor} replicas need as many nodes` : `, with ${replicationFactor} replicas`;
   const [, tone, title, text] = [
     [cluster.id === null, 'bad', 'Keys are unavailable', 'This node is not in a cluster yet. It waits for the other initial members, or for a seed.'],
-    [slots.withoutQuorum > 0, 'bad', 'Keys are unavailable', `The majority of replicas is down in ${count(slots.withoutQuorum, 'slot')}. Their keys get 503 until enough nodes return.`],
+    [slots.withoutQuorum > 0, 'bad', 'Keys are unavailable', `The majority of replicas is down or still being copied in ${count(slots.withoutQuorum, 'slot')}. Their keys get 503 until enough replicas serve.`],
     [full.length > 0, 'bad', 'A disk is full', `Writes that need space are rejected on ${listed(full)}.`],
     [slots.underReplicated > 0 && !isSingle, 'warn', 'Copies are missing', `Every key is available, but fewer than ${replicationFactor} replicas are up in ${count(slots.underReplicated, 'slot')}.`],
     [silent.length > 0, 'warn', 'A node has stopped', `The other nodes are about to notice that there is no response from ${listed(silent)}.`],

@@ -37,6 +37,9 @@ export function sentence(phrase) {
 
 /** What went wrong, and what to do about it. */
 export function advice(problem) {
+  if (problem.name === 'TimeoutError') {
+    return 'This node has not responded in time.';
+  }
   if (problem.status === undefined) {
     return 'This node does not respond. Check that it is running.';
   }
@@ -58,8 +61,21 @@ export function moment(date) {
   return time;
 }
 
+/** Like moment, for an expiry. It stops at zero, and then sends the event "expired" with growing pauses. */
+export function countdown(date) {
+  const time = make('time', { datetime: date.toISOString(), title: date.toLocaleString(), 'data-due': Math.max(0, 2 * (Date.now() - date) / 1000) });
+  update(time);
+  return time;
+}
+
 function update(time) {
-  const seconds = Math.abs(Date.now() - Date.parse(time.dateTime)) / 1000;
+  const passed = (Date.now() - Date.parse(time.dateTime)) / 1000;
+  const isCountdown = 'due' in time.dataset;
+  if (isCountdown && time.isConnected && passed >= Number(time.dataset.due)) {
+    time.dataset.due = 2 * passed + 1;
+    time.dispatchEvent(new Event('expired', { bubbles: true }));
+  }
+  const seconds = isCountdown ? Math.max(0, -passed) : Math.abs(passed);
   const [unit, length] = UNITS.find(each => seconds >= each[1]) ?? UNITS.at(-1);
   time.textContent = `${Math.round(seconds / length)} ${unit}`;
 }

@@ -2,7 +2,8 @@
 
 import { escaped, get, timeOf } from '../common/api.js';
 import { element, make } from '../common/dom.js';
-import { advice, count, moment, plain, size } from '../common/words.js';
+import { advice, count, countdown, moment, plain, size } from '../common/words.js';
+import { isLock } from './stored.js';
 
 const PAGE_ENTRIES = 50;
 const TYPING_MS = 200;
@@ -100,9 +101,9 @@ export class KeyList {
     const row = make('tr', {},
       make('td', {}, make('button', { type: 'button', title: key, onclick: () => this.onChoose(key) }, plain(key.slice(folderLength) || key))),
       make('td', { class: 'number' }, size(bytes)),
-      make('td', { title: contentType }, contentType.split(';')[0]),
+      make('td', { title: contentType }, isLock(contentType) ? make('span', { class: 'pill warn' }, 'lock') : contentType.split(';')[0]),
       make('td', { class: 'number' }, written ? moment(written) : '?'),
-      make('td', { class: 'number' }, expiresAt ? moment(new Date(expiresAt)) : '–'));
+      make('td', { class: 'number' }, expiresAt ? countdown(new Date(expiresAt)) : '–'));
     markRow(row, key === this.chosen);
     return row;
   }

@@ -61,7 +61,7 @@ function home(identity) {
 }
 
 function wire() {
-  wireUpload(() => list.prefix, key => refreshSoon(key === editor.key));
+  wireUpload(() => editor.key, () => list.prefix, key => refreshSoon(key === editor.key));
   element('create').addEventListener('click', () => editor.open(null, list.prefix));
   element('open-key').addEventListener('submit', event => {
     event.preventDefault();
@@ -75,13 +75,21 @@ function wire() {
     watched = watched === each ? null : each;
     align();
   }));
-  addEventListener('hashchange', () => list.open(fragment()));
+  addEventListener('expired', () => refreshSoon(true));
+  // Unlike hashchange, this event also comes if the two URLs differ in their key.
+  addEventListener('popstate', () => {
+    const key = new URLSearchParams(location.search).get('key');
+    list.open(fragment());
+    if (key !== editor.key) {
+      key === null ? editor.close() : editor.open(key);
+    }
+  });
 }
 
 openPage('Keys', identity => {
   const key = new URLSearchParams(location.search).get('key');
   const choose = chosen => editor.open(chosen);
-  editor = new Editor(identity, align, () => list.reload());
+  editor = new Editor(identity, align, () => list.reload(), () => refreshSoon(true));
   list = new KeyList(choose, align);
   changes = new Changes(changed => refreshSoon(changed === editor.key), () => refreshSoon(true), choose);
   showScope(identity);

@@ -4,9 +4,24 @@ import { AS_STORED, idempotent, pathOf, readAtMost, send, succeeded } from '../c
 
 const MAX_LOADED_BYTES = 1024 ** 2;
 const MAX_RELEASE_ATTEMPTS = 10;
+const TIMEOUT_MS = 20000;
+/** How a history policy names the copy of a value. */
+const COPY_NAME = /\/\d{8}T\d{6}\.\d{3}Z-[0-9a-f]{32}$/;
+export const IN_HISTORY = 'is in a history';
 const BOM = '\ufeff';
 /** Control characters that indicate binary data. Tabs and line breaks are allowed. */
 const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
+
+/** Throws a TimeoutError unless the response begins in time. */
+async function sendInTime(path, options) {
+  const timeout = new AbortController();
+  const alarm = setTimeout(() => timeout.abort(new DOMException('the request timed out', 'TimeoutError')), TIMEOUT_MS);
+  try {
+    return await send(path, { ...options, signal: timeout.signal });
+  } finally {
+    clearTimeout(alarm);
+  }
+}
 
 /** The state of a key without a value. Its version is null. */
 export function absent(key, history = null) {
@@ -34,7 +49,7 @@ async function request(key, method, readContent) {
   // A browser requests no compression for a range, so a proxy changes neither the length nor the encoding. The
   // condition never holds, so the node sends the whole value.
   const headers = { Range: 'bytes=0-', 'If-Range': '"none"' };
-  const response = await send(pathOf(key) + AS_STORED, { method, headers });
+  const response = await sendInTime(pathOf(key) + AS_STORED, { method, headers });
   const header = name => response.headers.get(name);
   if (response.status === 404) {
     return absent(key, header('Kadmos-History'));
@@ -44,7 +59,7 @@ async function request(key, method, readContent) {
     ...absent(key, header('Kadmos-History')),
     version: header('Kadmos-Version'),
     type: header('Content-Type') ?? '',
-    encoding: header('Kadmos-Content-Encoding') ?? header('Content-Encoding'), // a 0.5.0 node sends the latter
+    encoding: header('Kadmos-Content-Encoding'),
     expiresAt: header('Kadmos-Expires-At'),
     bytes: Number(header('Content-Length')),
   };
@@ -73,7 +88,7 @@ async function decompressedText(encoded, encoding) {
   }
 }
 
-function decode(buffer, { type }) {
+function decode(buffer, { key, type }) {
   const stored = textOf(buffer);
   if (stored === null) {
     return { text: null, obstacle: 'is not UTF-8 text' };
@@ -84,6 +99,7 @@ function decode(buffer, { type }) {
   const [, obstacle = null] = [
     [/charset=(?!"?(utf-?8|us-ascii))/i.test(type), 'is not UTF-8 text'],
     [isLock(type), 'is a lock'],
+    [COPY_NAME.test(key), IN_HISTORY],
     [encode(text, { bom, lineEnd }) !== stored, 'has mixed line ends'],
   ].find(([applies]) => applies) ?? [];
   return { text, bom, lineEnd, obstacle };
@@ -105,18 +121,20 @@ function encode(text, { bom, lineEnd }) {
 /**
  * Writes a draft, with the byte order mark and line ends of the value that it was made from. Throws an error with the
  * status 412 unless the key still has the given version, or is still absent if that is null.
+ *
+ * @param once the header from idempotent, which must be the same when the write is repeated
  */
-export async function write({ key, text, type, ttl }, original, version) {
-  await succeeded(await send(pathOf(key) + (ttl && `?ttl=${encodeURIComponent(ttl)}`), {
+export async function write({ key, text, type, ttl }, original, version, once) {
+  await succeeded(await sendInTime(pathOf(key) + (ttl && `?ttl=${encodeURIComponent(ttl)}`), {
     method: 'PUT',
     body: new Blob([encode(text, original)]),
-    headers: { ...idempotent(), ...type && { 'Content-Type': type }, ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } },
+    headers: { ...once, ...type && { 'Content-Type': type }, ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } },
   }));
 }
 
 /** Deletes a value. Throws an error with the status 412 if the key has another version by now. */
-export async function remove({ key, version }) {
-  await succeeded(await send(pathOf(key), { method: 'DELETE', headers: { ...idempotent(), 'If-Match': version } }));
+export async function remove({ key, version }, once = idempotent()) {
+  await succeeded(await sendInTime(pathOf(key), { method: 'DELETE', headers: { ...once, 'If-Match': version } }));
 }
 
 export function isLock(contentType) {

@@ -8,12 +8,17 @@ import { mayStoreFile } from './json-check.js';
 import { isLock } from './stored.js';
 import { Transfer } from './transfer.js';
 
-/** @param prefix gives the prefix to propose for the key */
-export function wireUpload(prefix, onUploaded) {
+/** The first two callbacks give the open key, which may be null, and the current folder. */
+export function wireUpload(openKey, prefix, onUploaded) {
   const uploads = new Transfer('upload');
   let proposed = '';
   element('upload').addEventListener('click', () => {
     uploads.clear();
+    if (!uploads.running) {
+      element('upload-form').reset();
+      proposed = prefix();
+      element('upload-key').value = openKey() ?? proposed;
+    }
     element('upload-dialog').showModal();
   });
   element('upload-close').addEventListener('click', () => element('upload-dialog').close());
@@ -50,7 +55,7 @@ async function upload(uploads, key, file) {
     uploads.show('bad', 'This key is a lock, and a file in its place would block all waiters. Open the key to release it.', false);
     return false;
   }
-  const encoding = headers.get('Kadmos-Content-Encoding') ?? headers.get('Content-Encoding');
+  const encoding = headers.get('Kadmos-Content-Encoding');
   const text = 'The file replaces the present value and its content type. The key keeps its expiry.'
     + (encoding ? ` It loses its Content-Encoding ${plain(encoding)}, so the file must be decoded.` : '');
   return await confirmed(`Replace ${plain(key)}?`, text, 'Replace') && uploads.upload(key, file, headers.get('Kadmos-Version'));

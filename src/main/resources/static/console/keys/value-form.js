@@ -2,8 +2,8 @@
 
 import { escaped, timeOf } from '../common/api.js';
 import { element, make, redraw } from '../common/dom.js';
-import { moment, plain, size } from '../common/words.js';
-import { holderOf, isLock } from './stored.js';
+import { countdown, moment, plain, size } from '../common/words.js';
+import { IN_HISTORY, holderOf, isLock } from './stored.js';
 
 const MAX_COMPARED_CHARACTERS = 20000;
 const LINE_ENDS = { '\r\n': 'CRLF line ends', '\r': 'CR line ends' };
@@ -88,7 +88,9 @@ export class ValueForm {
   /** Shows what somebody else has made of the key, and lets the user choose between that and the draft. */
   showConflict(theirs, onOverwrite, onTakeTheirs) {
     const isGone = theirs.version === null;
-    const title = isGone ? 'This key was deleted or has expired.' : this.original.version ? 'Somebody else has changed this value.' : 'This key already has a value.';
+    const isHeld = isLock(theirs.type);
+    const title = isGone ? 'This key was deleted or has expired.' : isHeld ? 'This key is a lock, and a value in its place would block all waiters.'
+      : this.original.version ? 'Somebody else has changed this value.' : 'This key already has a value.';
     const text = theirs.text?.length > MAX_COMPARED_CHARACTERS ? `${theirs.text.slice(0, MAX_COMPARED_CHARACTERS)}\n… the rest is not shown` : theirs.text;
     if (isGone && element('expiry').value === 'keep') { // there is no expiry left to keep, so the user must state one
       element('expiry').value = this.original.expiresAt ? 'after' : 'none';
@@ -101,7 +103,7 @@ export class ValueForm {
       !isGone && [make('p', {}, 'Stored now: ', facts(theirs)), text && make('pre', { tabindex: 0 }, text)],
       make('div', { class: 'row' },
         make('button', { id: 'take-theirs', type: 'button', class: 'small', onclick: onTakeTheirs }, 'Discard mine'),
-        make('button', { id: 'overwrite', type: 'button', class: 'small danger', onclick: onOverwrite }, isGone ? 'Create it again' : 'Overwrite with mine')));
+        !isHeld && make('button', { id: 'overwrite', type: 'button', class: 'small danger', onclick: onOverwrite }, isGone ? 'Create it again' : 'Overwrite with mine')));
   }
 
   say(tone, text) {
@@ -113,6 +115,9 @@ export class ValueForm {
 function explainObstacle({ obstacle, encoding, text, type }) {
   if (isLock(type)) {
     return `This value is a lock, so it cannot be edited here. It is held by ${plain(holderOf({ text }))}.`;
+  }
+  if (obstacle === IN_HISTORY) {
+    return 'This is an earlier value in a history, so it cannot be edited. To put it back, open its key and choose Revert.';
   }
   return [`This value ${obstacle}, so it cannot be edited here.`,
     encoding && text !== null && 'It is shown decoded.',
@@ -133,6 +138,6 @@ function facts({ key, version, bytes, type, expiresAt, lineEnd, bom, isUnread })
     return key === null || isUnread ? [] : ['This key has no value.'];
   }
   const written = timeOf(version);
-  return [size(bytes), type, written && ['written ', moment(written), ' ago'], expiresAt ? ['expires in ', moment(new Date(expiresAt))] : 'no expiry',
+  return [size(bytes), type, written && ['written ', moment(written), ' ago'], expiresAt ? ['expires in ', countdown(new Date(expiresAt))] : 'no expiry',
     LINE_ENDS[lineEnd], bom && 'byte order mark'].filter(Boolean).flatMap(fact => [' · ', fact]).slice(1).flat();
 }

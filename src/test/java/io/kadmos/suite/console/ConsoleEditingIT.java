@@ -371,8 +371,7 @@ final class ConsoleEditingIT extends ConsoleFixture {
     private void save(String expected) {
         page.locator("#outcome").evaluate("element => element.replaceChildren()");
         page.locator("#save").click();
-        assertThat(page.locator("#outcome")).not().isEmpty();
-        assertThat(page.locator("#outcome").textContent()).containsIgnoringCase(expected);
+        assertThat(page.locator("#outcome")).containsText(Pattern.compile(expected, Pattern.CASE_INSENSITIVE));
     }
 
     private String header(String key, String name) {

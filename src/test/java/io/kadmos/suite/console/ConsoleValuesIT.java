@@ -82,6 +82,7 @@ final class ConsoleValuesIT extends ConsoleFixture {
         assertThat(gateway.get("/kv/typed").body()).isEqualTo("{oops");
 
         page.locator("#upload").click();
+        page.locator("#upload-key").fill("a.json");
         page.locator("#upload-file").setInputFiles(new FilePayload("a.json", "application/json", new byte[]{'{'}));
         page.locator("#upload-start").click();
         assertThat(page.locator("#confirm")).containsText("not valid JSON");
