@@ -63,7 +63,7 @@ backup:
       image: rclone/rclone:1.73
       # copy never deletes in the bucket: expire old backups there with a lifecycle rule.
       command: [rclone, copy, /backups, "store:kadmos-backups", --include, "/kadmos-*.ndjson.gz", --immutable, --config=]
-      # Defines the remote "store"; see "Copying backups to object storage" in the chart's README.
+      # Defines the remote "store"; see "Uploading backups" in the chart's REFERENCE.md.
       envFrom:
         - secretRef: { name: kadmos-rclone }
       volumeMounts:

@@ -313,7 +313,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value | humanizePercentage }} of all operations fail or have an unknown outcome.'
-          description: The 503 responses state the cause.
+          description: The 503 and 520 responses state the cause.
           runbook_url: docs/troubleshooting.md#kadmosfailedoperations
       - alert: KadmosClientsRefused
         expr: increase(kadmos_client_refusals_total[10m]) > 20

@@ -1,4 +1,4 @@
-{{/* The sections of the tokens file besides "tokens", as YAML. Empty if unused, because 0.3.0 rejects them. */}}
+{{/* The sections of the tokens file besides "tokens", as YAML. Empty if unused. */}}
 {{- define "kadmos.identitySections" -}}
 {{- $auth := .Values.auth }}
 {{- $issuers := default list $auth.issuers }}

@@ -1,7 +1,9 @@
 {{- if (.Values.ingress).enabled }}
+{{- include "kadmos.requireTokens" (list . "ingress.enabled") }}
+{{- include "kadmos.requireTls" (list . "ingress.enabled" "ingress.tlsSecret" .Values.ingress.tlsSecret) }}
 {{- $annotations := merge (dict) (default dict .Values.ingress.annotations) }}
-{{- /* The default of ingress-nginx repeats a PUT or DELETE that may have been applied. */}}
-{{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/proxy-next-upstream" "off") }}
+{{- /* The default of nginx repeats a PUT or DELETE that may have been applied. */}}
+{{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/proxy-next-upstream" "off" "nginx.org/proxy-next-upstream" "off") }}
 {{- if (.Values.tls).enabled }}
 {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
 {{- end }}
@@ -44,6 +46,7 @@ spec:
   {{- toYaml $spec | nindent 2 }}
 {{- end }}
 {{- if (.Values.httpRoute).enabled }}
+{{- include "kadmos.requireTokens" (list . "httpRoute.enabled") }}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

@@ -2,6 +2,7 @@
 tls: { enabled: true, existingSecret: web, clientAuth: need, certManager: { enabled: true, issuerRef: { name: ca } } }
 auth: { serviceAccounts: [{ name: api, rules: [{ prefix: a/, allow: [read] }] }] }
 backup: { enabled: true }
+expose: { withoutTls: true, withoutTokens: true }
 ingress: { enabled: true, traefikTransport: { enabled: true } }
 httpRoute:
   enabled: true

@@ -1,6 +1,7 @@
 package io.kadmos.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kubernetes.client.openapi.models.V1Ingress;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
@@ -16,9 +17,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Tests which pods may connect to the chart's nodes, and which secrets the nodes receive. */
@@ -110,7 +116,7 @@ final class ChartAccessTest {
     void omitsSecretsOnlyWhenConfigured() throws IOException {
         RenderedChart chart = RenderedChart.ofFile("bare.yaml");
         assertThat(chart.setting("KADMOS_PEER_INSECURE")).isEqualTo("true");
-        assertThat(chart.hasSetting("KADMOS_HTTP_AUTH_MODE")).isFalse();
+        assertThat(chart.setting("KADMOS_HTTP_AUTH_MODE")).isEqualTo("none");
         assertThat(mounted(chart)).isEmpty();
     }
 
@@ -163,16 +169,59 @@ final class ChartAccessTest {
                 .containsEntry("nginx.ingress.kubernetes.io/backend-protocol", "HTTPS");
         assertThat(chart.custom("BackendTLSPolicy").toString()).contains("kind=Service, name=store",
                 "kind=Secret, name=web-certificate", "hostname=kv.example");
-        assertThat(RenderedChart.of(Map.of("ingress.enabled", true)).objects().toString())
+        assertThat(RenderedChart.of(Map.of("expose.withoutTls", true, "ingress.enabled", true)).objects().toString())
                 .doesNotContainIgnoringCase("https");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ingress.enabled=true                                                       | expose.withoutTls
+            ingress.enabled=true tls.enabled=true tls.existingSecret=a                 | expose.withoutTls
+            ingress.enabled=true ingress.tlsSecret=a auth.enabled=false                | expose.withoutTokens
+            httpRoute.enabled=true httpRoute.parentRefs[0].name=a auth.enabled=false   | expose.withoutTokens
+            service.type=LoadBalancer                                                  | expose.withoutTls
+            service.type=LoadBalancer expose.withoutTls=true auth.enabled=false        | expose.withoutTokens
+            """)
+    void publishesAnUnprotectedApiOnlyIfAValueAllowsIt(String values, String consent) throws IOException {
+        assertThatThrownBy(() -> render(values)).hasMessageContaining(consent);
+        assertThat(render(values + " " + consent + "=true").names()).contains("Service kadmos");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ingress.enabled=true ingress.tlsSecret=a",
+            "httpRoute.enabled=true httpRoute.parentRefs[0].name=a",
+            "service.type=LoadBalancer tls.enabled=true tls.existingSecret=a"})
+    void publishesAProtectedApi(String values) throws IOException {
+        assertThat(render(values).names()).contains("Service kadmos");
+    }
+
     @Test
-    void turnsOffTheRetriesOfIngressNginxUnlessTheUserSetsThem() throws IOException {
-        String name = "nginx.ingress.kubernetes.io/proxy-next-upstream";
-        assertThat(RenderedChart.of(Map.of("ingress.enabled", true)).one(V1Ingress.class, "kadmos").getMetadata()
+    void aLoadBalancerWithClientCertificatesNeedsNoTokensAndIsProbedWithTcp() throws IOException {
+        assertThat(render("service.type=LoadBalancer tls.enabled=true tls.existingSecret=a tls.clientAuth=need"
+                + " auth.enabled=false").one(V1Service.class, "kadmos").getMetadata().getAnnotations())
+                .containsEntry("service.beta.kubernetes.io/port_8080_health-probe_protocol", "tcp");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ghcr.io/owner/kadmos", "localhost:5000/owner/kadmos", "owner/kadmos"})
+    void aRegistryReplacesTheRegistryOfTheRepository(String repository) throws IOException {
+        assertThat(render("global.imageRegistry=mirror.example image.repository=" + repository).node().getImage())
+                .startsWith("mirror.example/owner/kadmos:");
+    }
+
+    private static RenderedChart render(String values) throws IOException {
+        return RenderedChart.of(Stream.of(values.split(" ")).map(each -> each.split("=", 2))
+                .collect(Collectors.toMap(each -> each[0], each -> each[1])));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nginx.ingress.kubernetes.io/proxy-next-upstream", "nginx.org/proxy-next-upstream"})
+    void turnsOffTheRetriesOfNginxUnlessTheUserSetsThem(String name) throws IOException {
+        assertThat(RenderedChart.of(Map.of("expose.withoutTls", true, "ingress.enabled", true))
+                .one(V1Ingress.class, "kadmos").getMetadata()
                 .getAnnotations()).containsEntry(name, "off");
-        assertThat(RenderedChart.of(Map.of("ingress.enabled", true, "ingress.annotations." + name.replace(".", "\\."),
+        assertThat(RenderedChart.of(Map.of("expose.withoutTls", true, "ingress.enabled", true,
+                "ingress.annotations." + name.replace(".", "\\."),
                 "error")).one(V1Ingress.class, "kadmos").getMetadata().getAnnotations()).containsEntry(name, "error");
     }
 

@@ -3,22 +3,23 @@ package io.kadmos.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kubernetes.client.openapi.models.V1Container;
 import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1EnvVar;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1KeyToPath;
 import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1Pod;
+import io.kubernetes.client.openapi.models.V1PodFailurePolicyRule;
 import io.kubernetes.client.openapi.models.V1PodSpec;
 import io.kubernetes.client.openapi.models.V1PolicyRule;
 import io.kubernetes.client.openapi.models.V1Role;
-import io.kubernetes.client.openapi.models.V1Secret;
-import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,18 +77,6 @@ final class ChartJobsTest {
     }
 
     @Test
-    void aPinnedOldImageRunsNoJobAndGetsNoNewSetting() throws IOException {
-        RenderedChart chart = RenderedChart.withHooks(directory, Map.of("image.tag", "0.2.0"));
-        assertThat(chart.all(V1Job.class)).isEmpty();
-        assertThat(chart.one(V1Secret.class, "kadmos-peer").getData()).containsKey("main.key");
-        assertThat(chart.one(V1StatefulSet.class, "kadmos").getSpec().getTemplate().getSpec().getContainers()
-                .getFirst().getEnv()).map(V1EnvVar::getName).contains("KADMOS_NODE_NAME")
-                .noneMatch(name -> name.matches(".*(ZONE|PLACEMENT|KUBERNETES_NODENAME).*"));
-        assertThatThrownBy(() -> RenderedChart.of(Map.of("image.tag", "0.2.0", "backup.enabled", true)))
-                .hasMessageContaining("backup.enabled requires an image of 0.3.0");
-    }
-
-    @Test
     void noServiceSelectsThePodOfAJob() throws IOException {
         assertThat(RenderedChart.withHooks(directory, BACKUP).all(V1Job.class)).hasSize(3)
                 .allSatisfy(job -> assertThat(job.getSpec().getTemplate().getMetadata().getLabels())
@@ -132,6 +121,29 @@ final class ChartJobsTest {
             assertThat(pod.start().waitFor()).isZero();
         }
         assertThat(Files.readAllLines(directory.resolve("attempts"))).containsExactly("first", "first", "second");
+    }
+
+    @Test
+    void anInconsistentBackupIsUploadedAndFailsTheJobWithoutARetry() throws Exception {
+        Path client = Files.writeString(directory.resolve("kadmos"), "#!/bin/sh\necho >> attempts\nexit 5\n");
+        assertThat(client.toFile().setExecutable(true)).isTrue();
+        RenderedChart chart = RenderedChart.of(Map.of("backup.enabled", true, "backup.afterBackup[0].name", "upload",
+                "backup.afterBackup[0].image", "rclone"));
+        V1Container result = BackupJob.pod(chart).getContainers().getLast();
+        ProcessBuilder pod = new ProcessBuilder().directory(directory.toFile());
+        UnaryOperator<String> local = word -> word.equals("kadmos") ? client.toString() : word.replace("/backups", ".");
+
+        assertThat(pod.command(BackupJob.command().stream().map(local).toList()).start().waitFor()).isEqualTo(5);
+        pod.environment().put("JOB_ID", "uploading");
+        assertThat(pod.start().waitFor()).as("lets the upload begin").isZero();
+        assertThat(pod.command(result.getCommand().stream().map(local).toList()).start().waitFor()).isEqualTo(5);
+
+        assertThat(Files.readAllLines(directory.resolve("attempts"))).hasSize(2);
+        V1PodFailurePolicyRule rule = chart.one(V1CronJob.class, "kadmos-backup").getSpec().getJobTemplate().getSpec()
+                .getPodFailurePolicy().getRules().getFirst();
+        assertThat(rule.getAction()).isEqualTo("FailJob");
+        assertThat(rule.getOnExitCodes()).returns(result.getName(), codes -> codes.getContainerName())
+                .returns(List.of(5), codes -> codes.getValues());
     }
 
     @Test

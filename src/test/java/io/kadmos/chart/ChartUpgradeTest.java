@@ -54,13 +54,12 @@ final class ChartUpgradeTest {
     }
 
     @Test
-    void hasTheValuesOfEveryEarlierMinorVersion() throws IOException {
+    void hasTheChartOfThePreviousVersion() throws IOException {
         String[] version = Files.readAllLines(RenderedChart.CHART.resolve("Chart.yaml")).stream()
                 .filter(line -> line.startsWith("version: ")).findFirst().orElseThrow().split("[ .]", -1);
-        for (int minor = 1; minor < Integer.parseInt(version[2]); minor++) {
-            assertThat(RELEASED.resolve(version[1] + "." + minor + ".0.yaml")).exists();
-            assertThat(VALUES.resolve("packages").resolve("kadmos-" + version[1] + "." + minor + ".0.tgz")).exists();
-        }
+        String previous = version[1] + "." + (Integer.parseInt(version[2]) - 1) + ".0";
+        assertThat(RELEASED.resolve(previous + ".yaml")).exists();
+        assertThat(VALUES.resolve("packages").resolve("kadmos-" + previous + ".tgz")).exists();
     }
 
     @Test
@@ -81,7 +80,8 @@ final class ChartUpgradeTest {
     @Test
     void theNotesNameTheTransportThatTraefikNeedsWithTls() throws IOException {
         assertThat(notes(Map.of("tls.enabled", true, "tls.existingSecret", "web", "ingress.enabled", true,
-                "ingress.ingressClassName", "traefik"))).contains("ingress.traefikTransport.enabled");
+                "ingress.tlsSecret", "web", "ingress.ingressClassName", "traefik")))
+                .contains("ingress.traefikTransport.enabled");
     }
 
     @Test

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -118,35 +116,25 @@ final class ControlPlaneIT {
         }
     }
 
-    static List<Arguments> releasedCharts() throws IOException {
-        return ReleasedFiles.oldestFirst(RELEASED).stream()
-                .flatMap(chart -> Stream.of("helm3", "helm4").map(helm -> Arguments.of(helm, chart))).toList();
-    }
+    /** {@code --reuse-values} carries the values of the first chart through every later upgrade. */
+    @Test
+    void theFirstChartUpgradesAndKeepsItsSecrets() throws Exception {
+        HelmRelease release = HelmRelease.create(plane, kubelet, "helm3");
+        release.helm("install", RELEASED.resolve("kadmos-0.1.0.tgz") + " " + WEB_TOKEN);
+        Map<String, String> keyring = release.secret("kadmos-peer");
+        Map<String, String> token = release.secret("kadmos-admin-token");
 
-    /** The first release with the older Helm, and the last release with the newer one. */
-    static List<Arguments> firstAndLastChart() throws IOException {
-        return List.of(releasedCharts().getFirst(), releasedCharts().getLast());
-    }
-
-    static List<Arguments> otherCharts() throws IOException {
-        return releasedCharts().subList(1, releasedCharts().size() - 1);
-    }
-
-    @ParameterizedTest
-    @MethodSource("otherCharts")
-    @Tag("extended")
-    void everyOtherReleasedChartUpgradesAndKeepsItsSecrets(String helm, Path released) throws Exception {
-        aReleasedChartUpgradesAndKeepsItsSecrets(helm, released);
+        release.helm("upgrade", CHART + " --reuse-values");
+        expectSecrets(release, keyring, token);
+        assertThat(tokensFile(release)).contains(WEB_HASH);
     }
 
     @ParameterizedTest
-    @MethodSource("firstAndLastChart")
-    void aReleasedChartUpgradesAndKeepsItsSecrets(String helm, Path released) throws Exception {
+    @ValueSource(strings = {"helm3", "helm4"})
+    void thePreviousChartUpgradesAndRollsBackWithItsSecrets(String helm) throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, helm);
-        // From 0.3.0 on, the check before an upgrade contacts the nodes, which this test does not start.
-        String old = released + (released.toString().matches(".*-0\\.[12]\\.0\\.tgz")
-                ? ""
-                : " --set=safeStop.checkBeforeUpgrade=false");
+        // The check before an upgrade contacts the nodes, which this test does not start.
+        String old = ReleasedFiles.oldestFirst(RELEASED).getLast() + " --set=safeStop.checkBeforeUpgrade=false";
         release.helm("install", old + " " + WEB_TOKEN);
         Map<String, String> keyring = release.secret("kadmos-peer");
         Map<String, String> token = release.secret("kadmos-admin-token");
@@ -155,15 +143,7 @@ final class ControlPlaneIT {
         release.helm("upgrade", CHART + " --reuse-values");
         expectSecrets(release, keyring, token);
         assertThat(tokensFile(release)).contains(WEB_HASH);
-        Tool.Result rollback = release.tryHelm("rollback", "1");
-        if (helm.equals("helm3") && rollback.output().contains("no Secret with the name")) {
-            // The reference's procedure for Helm 3.19 and earlier.
-            release.helm("rollback", "2");
-            release.helm("upgrade", old + " " + WEB_TOKEN);
-        } else {
-            rollback.succeeded();
-            release.awaitRollout();
-        }
+        release.helm("rollback", "1");
         assertThat(release.statefulSet().at("/spec/template")).isEqualTo(pods);
         expectSecrets(release, keyring, token);
 
@@ -178,7 +158,7 @@ final class ControlPlaneIT {
     @Test
     void anUpgradeOfAReleasedChartIsRefusedWhileAPodIsDown() throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, "helm4");
-        release.helm("install", RELEASED.resolve("kadmos-0.2.0.tgz").toString());
+        release.helm("install", RELEASED.resolve("kadmos-0.1.0.tgz").toString());
         kubelet.fail(release.namespace(), "kadmos-0");
         release.until("a pod is down", () -> release.statefulSet().at("/status/readyReplicas").asInt() == 2);
 

@@ -55,6 +55,7 @@ final class ContainerCluster implements AutoCloseable {
                 // The node is too short-lived to benefit from the C2 compiler.
                 "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1",
                 "KADMOS_NODE_STOPDELAY", "0s",
+                "KADMOS_HTTP_AUTH_MODE", "none",
                 "KADMOS_CLUSTER_SECRET", secret,
                 "KADMOS_CLUSTER_INITIALMEMBERS", String.join(",", initialMembers),
                 "KADMOS_PEER_SEEDS", String.join(":7400,", initialMembers) + ":7400"));

@@ -33,6 +33,7 @@ final class ManualContainerIT {
         String image = KadmosImage.build();
 
         try (var node = new GenericContainer<>(image).withExposedPorts(8080, 9080)
+                .withEnv("KADMOS_HTTP_AUTH_MODE", "none")
                 .withEnv("KADMOS_STORAGE_HIGHWATERMARK", "100%")
                 .waitingFor(Wait.forHttp("/actuator/health/readiness").forPort(9080))) {
             node.start();

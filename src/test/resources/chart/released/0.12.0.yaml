@@ -209,7 +209,9 @@ headlessService:
   annotations: {}
 
 # The proxy must leave paths unchanged, and allow bodies as large as your values; see docs/reference/proxies.md. For
-# ingress-nginx, set the annotation nginx.ingress.kubernetes.io/proxy-body-size: "0".
+# ingress-nginx, set the annotation nginx.ingress.kubernetes.io/proxy-body-size: "0". Traefik and Envoy Gateway
+# merge slashes, unless you set sanitizePath=false, or disableMergeSlashes and escapedSlashesAction=KeepUnchanged.
+# ingress-nginx was retired in March 2026. The chart turns off its retries, which can repeat a write.
 ingress:
   enabled: false
   ingressClassName: ""
@@ -219,6 +221,11 @@ ingress:
   annotations: {}
   # A Secret with a certificate for the host name.
   tlsSecret: ""
+  # With tls.enabled, Traefik returns 500 unless a ServersTransport lets it verify the nodes. Needs Traefik's CRDs.
+  traefikTransport:
+    enabled: false
+    # As in a ServersTransport. By default, serverName is <full name>.<namespace>.svc and the CA is in the TLS Secret.
+    spec: {}
 
 # Like ingress, with the Gateway API.
 httpRoute:
@@ -227,6 +234,9 @@ httpRoute:
   parentRefs: []
   hostnames: []
   annotations: {}
+  # As in the Gateway API. Envoy Gateway ends backups, downloads and streams after 15 s unless this is { request: 0s }.
+  # Not every gateway supports the field.
+  timeouts: {}
   # With tls.enabled, a BackendTLSPolicy makes the gateway use HTTPS. It is created if the cluster has this kind
   # (Gateway API 1.4), or if validation is set.
   backendTLSPolicy:
@@ -379,6 +389,8 @@ metrics:
     labels: {}
     # URL at which you publish the docs directory, for the runbook_url of each alert. If empty, the links are relative.
     runbookBaseUrl: ""
+    # When KadmosCertificateExpiresSoon fires. With cert-manager, keep it below a third of the certificate's lifetime.
+    certificateExpiryDays: 14
   # A ConfigMap with files/dashboard.json, which Grafana's sidecar finds by its label.
   dashboards:
     enabled: false
