@@ -1,7 +1,7 @@
 # Builds the node image from a fresh clone; requires only Docker:
 #
 #   docker build -t kadmos .
-#   docker run --rm -p 8080:8080 -v kadmos:/data kadmos
+#   docker run --rm -p 127.0.0.1:8080:8080 -e KADMOS_HTTP_AUTH_MODE=none -v kadmos:/data kadmos
 #
 # Uses only syntax that both BuildKit and the classic builder accept. The base images are those of Ubuntu 24.04, because
 # the tar of 26.04 fails under Rosetta and older versions of QEMU.
@@ -32,7 +32,7 @@ COPY src/main/docker/healthcheck.sh src/main/docker/kadmos ./
 RUN chmod 755 healthcheck.sh kadmos
 
 FROM eclipse-temurin:25-jre-noble
-ARG VERSION=0.12.0
+ARG VERSION=0.13.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Kadmos" \
       org.opencontainers.image.description="A replicated key-value store: a REST gateway in front of an embedded Kademlia node" \

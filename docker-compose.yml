@@ -19,6 +19,9 @@ x-node: &node
     # The node name defaults to the host name.
     KADMOS_CLUSTER_INITIALMEMBERS: kadmos-1,kadmos-2,kadmos-3
     KADMOS_PEER_SEEDS: kadmos-1:7400,kadmos-2:7400,kadmos-3:7400
+    # Anyone who reaches a port has full access. Other host names are refused, which keeps web pages out.
+    KADMOS_HTTP_AUTH_MODE: none
+    KADMOS_HTTP_ALLOWEDHOSTS: kadmos-1,kadmos-2,kadmos-3,kadmos-4,kadmos-5
     SPRING_CONFIG_IMPORT: configtree:/secret/
     # The volumes share this machine's disk, which other files may have filled beyond the default of 85%.
     KADMOS_STORAGE_HIGHWATERMARK: 100%

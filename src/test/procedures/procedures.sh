@@ -285,14 +285,15 @@ echo "== Restore into a new cluster, whose first token the backup has revoked"
 for round in 1 2; do
     if [ "$round" = 2 ]; then
         kadmos put greeting "hello again"
+        refute taking-a-backup-1 'is of another cluster'
+        mv backup.ndjson.gz former.ndjson.gz
         step taking-a-backup-1
     fi
     stop_node host-0 KILL
-    ssh root@host-0 'rm -r /var/lib/kadmos; KADMOS_CLUSTER_INITIALMEMBERS=host-0 systemctl enable --now kadmos'
+    ssh root@host-0 'rm -r /var/lib/kadmos
+        KADMOS_CLUSTER_INITIALMEMBERS=host-0 KADMOS_PEER_SEEDS=host-0:7400 systemctl enable --now kadmos'
     step_on host-0 restarting-nodes-2
     KADMOS_TOKEN=$first
-    refute restoring-a-backup-1 'a token cannot revoke itself'
-    step restoring-a-backup-2
     step restoring-a-backup-1
     KADMOS_TOKEN=$(< second.token)
     expect hello kadmos get greeting

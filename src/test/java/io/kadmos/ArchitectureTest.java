@@ -106,8 +106,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyOnePackageKnowsTomcat = noClasses().that().resideOutsideOfPackage("io.kadmos.http.tomcat")
-            .should().dependOnClassesThat().resideInAnyPackage("org.apache.catalina..", "org.apache.coyote..",
-                    "org.apache.tomcat..", "org.springframework.boot.tomcat..");
+            .should().dependOnClassesThat(resideInAnyPackage("org.apache.catalina..", "org.apache.coyote..",
+                    "org.apache.tomcat..", "org.springframework.boot.tomcat..")
+                    .and(not(resideInAnyPackage("org.apache.tomcat.util.http.parser")))); // parsers need no server
 
     @ArchTest
     static final ArchRule serviceAndAccessDoNotKnowHttp = noClasses().that()

@@ -41,7 +41,8 @@ class DocumentsTest {
 
     static List<Path> documents() throws IOException {
         return Stream.concat(pages().stream(),
-                Stream.of(README, Path.of(".github/SECURITY.md"), Path.of("charts/kadmos/README.md"),
+                Stream.of(README, Path.of("CHANGELOG.md"), Path.of(".github/SECURITY.md"),
+                        Path.of("charts/kadmos/README.md"),
                         Path.of("charts/kadmos/REFERENCE.md")))
                 .toList();
     }

@@ -31,6 +31,7 @@ final class Client implements Connection {
     /** Maximum size of the status line and headers of any response that the benchmark receives. */
     private static final int HEAD_BYTES = 1 << 10;
     private static final int UNAVAILABLE = 503;
+    private static final int OUTCOME_UNKNOWN = 520;
 
     private final int port;
     private final String commonHeaders;
@@ -106,7 +107,7 @@ final class Client implements Connection {
         if (reply.head().contains("connection: close")) {
             close();
         }
-        wasRefused = reply.status() == UNAVAILABLE;
+        wasRefused = reply.status() == UNAVAILABLE || reply.status() == OUTCOME_UNKNOWN;
         return reply;
     }
 

@@ -8,7 +8,7 @@ interface Connection extends AutoCloseable {
     /** Sends a request and reads the response. */
     Client.Answer ask(Store.Request request) throws IOException;
 
-    /** Whether the last response was a 503. */
+    /** Whether the last response was a 503 or 520. */
     boolean wasRefused();
 
     @Override

@@ -57,7 +57,7 @@ final class Load {
      * @param latencies latencies of correct responses, in microseconds. At a fixed rate they are measured from the
      *     scheduled send time, so that a slow response does not hide the requests that it delayed (coordinated
      *     omission)
-     * @param refusals latencies of 503 responses, measured in the same way
+     * @param refusals latencies of 503 and 520 responses, measured in the same way
      * @param wrong the number of other errors and of responses with a value that differs from the one written
      * @param cutOff the number of requests whose connection closed without a response
      * @param longestGap the longest interval in which one of the nodes returned no correct response to any client

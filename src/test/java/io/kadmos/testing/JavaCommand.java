@@ -42,7 +42,8 @@ public record JavaCommand(List<String> words) {
 
     /** The variables for the archive's launcher. Its training is short, because the image's test trains fully. */
     public static Map<String, String> launcherEnvironment() {
-        return Map.of("JAR", ProcessNode.jar().toString(), "JAVA_HOME", home(), "JAVA_OPTS",
+        return Map.of("JAR", ProcessNode.jar().toString(), "JAVA_HOME", home(), "KADMOS_CLIENT_CACHE", "off",
+                "JAVA_OPTS",
                 "-Xmx160m -XX:TieredStopAtLevel=1 -Dtraining.rounds=120");
     }
 

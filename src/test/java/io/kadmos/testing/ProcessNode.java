@@ -135,6 +135,9 @@ public final class ProcessNode {
                 "--management.server.port=" + managementPort, "--kadmos.peer.port=" + peerPort,
                 "--kadmos.node.name=" + name(), "--kadmos.node.data-dir=" + data()));
         command.addAll(settings);
+        if (command.stream().noneMatch(each -> each.contains("auth.mode=") || each.startsWith("--spring.config."))) {
+            command.add("--kadmos.http.auth.mode=none");
+        }
         Files.createDirectories(directory);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));

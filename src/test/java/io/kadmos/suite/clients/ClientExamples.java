@@ -3,15 +3,12 @@ package io.kadmos.suite.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 import io.kadmos.testing.ManualPage;
-import io.kadmos.testing.Tool;
 
-/** The programs of each {@link ManualPage}, and those that docs/clients.md had in version 0.5.0. */
+/** The programs of each {@link ManualPage}. */
 final class ClientExamples {
 
     /** The name of each program, and the heading under which it is printed. */
@@ -19,10 +16,7 @@ final class ClientExamples {
             "Transfer", "Changing several keys", "Report", "Electing a leader", "Config", "Mirroring a prefix",
             "Register", "Registering a service", "Discover", "Discovering services", "Leader",
             "Publishing the leader's address", "Worker", "Work queue", "Follow", "Following a configuration");
-    static final List<ClientLanguage> RELEASED_LANGUAGES = List.of(ClientLanguage.PYTHON, ClientLanguage.JAVASCRIPT);
 
-    private static final List<String> RELEASED = List.of("Counter", "Report", "Config");
-    private static final String RELEASE = "363dae3426b162bc529f088cbf1cfaa4edb49f65";
     private static final int MAX_LINES = 15;
     private static final Map<String, Integer> FEWER_LINES = Map.of("Discover", 5);
 
@@ -50,8 +44,7 @@ final class ClientExamples {
 
     private ClientExamples() {}
 
-    /** The programs of the release get the prefix "Released", and only their import is changed. */
-    static void saveAll(InstalledClients clients) throws IOException, InterruptedException {
+    static void saveAll(InstalledClients clients) throws IOException {
         for (ClientLanguage language : ClientLanguage.values()) {
             for (String name : HEADINGS.keySet()) {
                 assertThat(source(language, name).lines())
@@ -63,18 +56,6 @@ final class ClientExamples {
             }
         }
         clients.save(ClientLanguage.JAVA, "Uploads", UPLOADS);
-
-        Tool.Result page = Tool.named("git").run("show", RELEASE + ":docs/clients.md");
-        assertThat(page.status()).as(page.output()).isZero();
-        for (ClientLanguage language : RELEASED_LANGUAGES) {
-            List<String> blocks = ManualPage.blocks(page.output(), language.blockName());
-            for (String name : RELEASED) {
-                clients.save(language, "Released" + name,
-                        blocks.get(1 + RELEASED.indexOf(name)).replace("./kadmos.mjs", "kadmos-client"));
-            }
-            clients.save(language, "ReleasedUses", Files.readString(Path.of("src/test/resources/clients",
-                    language == ClientLanguage.PYTHON ? "released.py" : "released.mjs")));
-        }
     }
 
     static String source(ClientLanguage language, String name) throws IOException {

@@ -41,7 +41,7 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
                 started("theRetryOfAShortAttemptPassesQueuedCalls", this::theRetryOfAShortAttemptPassesQueuedCalls),
                 started("otherCallsAndAReleaseWaitForASlowNode", this::otherCallsAndAReleaseWaitForASlowNode),
                 started("aMirrorLeavesASilentNodeBehindOneUrl", this::aMirrorLeavesASilentNodeBehindOneUrl),
-                started("aMirrorWaitsForTheHeartbeatOfAnOlderNode", this::aMirrorWaitsForTheHeartbeatOfAnOlderNode),
+                started("aMirrorWaitsForAnUnannouncedHeartbeat", this::aMirrorWaitsForAnUnannouncedHeartbeat),
                 started("snapshotsLeaveASilentNode", this::snapshotsLeaveASilentNode),
                 started("snapshotsOutlastTheRetryTime", this::snapshotsOutlastTheRetryTime),
                 started("aMirrorKeepsAValueDuringAnOutage", this::aMirrorKeepsAValueDuringAnOutage),
@@ -163,7 +163,7 @@ abstract class ClientFailoverScenarios extends ClientConnectionScenarios {
      * Such a node is silent for 20 seconds, and only a longer silence shows that no timer of the client ends the
      * stream. The scenarios with a slow cluster wait as long at the same time.
      */
-    private void aMirrorWaitsForTheHeartbeatOfAnOlderNode(Run it) throws Exception {
+    private void aMirrorWaitsForAnUnannouncedHeartbeat(Run it) throws Exception {
         AtomicInteger resumptions = new AtomicInteger();
         ClientDriver client = it.connect(it.proxy(0, exchange -> {
             resumptions.addAndGet(exchange.header("Last-Event-ID").isEmpty() ? 0 : 1);

@@ -121,9 +121,9 @@ abstract class ClientFixture {
         });
     }
 
-    /** Starts a lone node of a release, with the arguments of .ci/previous-release, and returns its URL. */
-    String startRelease(String... version) throws Exception {
-        Path jar = releasedJar(version);
+    /** Starts a lone node of the last release, and returns its URL. */
+    String startRelease() throws Exception {
+        Path jar = releasedJar();
         ProcessNode node = new ProcessNode(directory.resolve(jar.getFileName()), FreePorts.draw(), List.of(
                 "--server.address=127.0.0.1", "--kadmos.peer.bind-host=127.0.0.1", "--kadmos.storage.engine=memory"));
         resources.add(node::kill);
@@ -132,10 +132,9 @@ abstract class ClientFixture {
         return "http://" + node.address();
     }
 
-    /** The jar of a release, with the arguments of .ci/previous-release. */
-    static Path releasedJar(String... version) throws Exception {
-        Tool.Result build = Tool.named("bash")
-                .run(Stream.concat(Stream.of(".ci/previous-release"), Stream.of(version)).toArray(String[]::new));
+    /** The jar of the last release. */
+    static Path releasedJar() throws Exception {
+        Tool.Result build = Tool.named("bash").run(".ci/previous-release");
         assertThat(build.status()).as(build.output()).isZero();
         return Path.of(build.output().lines().toList().getLast());
     }

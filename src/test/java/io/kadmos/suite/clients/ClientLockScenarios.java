@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,43 +166,16 @@ abstract class ClientLockScenarios extends ClientFixture {
         });
     }
 
-    /** The statuses are those of a waiting LOCK, and of the polls beside a node that cannot wait. */
     @Test
     void aWaiterDoesNotSpinIfEveryResponseComesAtOnce() {
         inEachLanguage(it -> {
-            FaultyProxy proxy = it.proxy(0, FaultyProxy.Exchange::forward);
-            ClientDriver client = it.connect(proxy.url());
-            for (int status : List.of(423, 200, 404)) {
-                AtomicInteger requests = new AtomicInteger();
-                proxy.use(exchange -> {
-                    requests.incrementAndGet();
-                    if (status == 423 || exchange.is("GET")) {
-                        exchange.respond(status, WITH_TICKET, "{\"type\":\"/problems/not-found\"}");
-                    } else {
-                        exchange.respond(exchange.is("wait=") ? 400 : 423, "text/plain", "holder");
-                    }
-                });
-                assertThat(client.run("lock", it.key("lock"), "3600", "1")).isEqualTo("taken");
-                assertThat(requests).hasValueLessThan(15);
-            }
-        });
-    }
-
-    @Test
-    void aWaiterPollsANodeThatCannotWaitUntilItIsUpgraded() {
-        inEachLanguage(it -> {
-            AtomicBoolean hasPolled = new AtomicBoolean();
+            AtomicInteger requests = new AtomicInteger();
             FaultyProxy proxy = it.proxy(0, exchange -> {
-                if (exchange.is("GET")) {
-                    hasPolled.set(true);
-                    exchange.respond(304, "text/plain", "");
-                } else if (exchange.is("wait=") && hasPolled.get()) {
-                    exchange.forward();
-                } else {
-                    exchange.respond(exchange.is("wait=") ? 400 : 423, "text/plain", "holder");
-                }
+                requests.incrementAndGet();
+                exchange.respond(423, WITH_TICKET, "holder");
             });
-            assertThat(it.connect(proxy.url()).run("lock", it.key("lock"), "3600")).matches(FENCE);
+            assertThat(it.connect(proxy.url()).run("lock", it.key("lock"), "3600", "1")).isEqualTo("taken");
+            assertThat(requests).hasValueLessThan(15);
         });
     }
 

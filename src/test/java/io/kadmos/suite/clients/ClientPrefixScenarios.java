@@ -17,9 +17,6 @@ import io.kadmos.testing.FaultyProxy;
 /** The {@link ClientScenarios} about mirrors and snapshots that must stay whole and current. */
 abstract class ClientPrefixScenarios extends ClientFailoverScenarios {
 
-    static final String TOO_OLD = "error 0 /client/node-too-old false ";
-
-    private static final String REJECTED_CONDITION = "{\"type\":\"/problems/bad-request\",\"detail\":\"no ETag\"}";
     private static final int MISSED = 200;
     private static final int EVENTS_PER_STREAM = 40;
     private static final int MAX_STREAMS = 2 * MISSED / EVENTS_PER_STREAM + 5;
@@ -159,8 +156,7 @@ abstract class ClientPrefixScenarios extends ClientFailoverScenarios {
                     case 0 -> failTwice(exchange, reads);
                     case 1 -> exchange.replace("If-None-Match", "Dropped").forward();
                     case 2 -> exchange.respond(200, SNAPSHOT, "{\"keys\":[");
-                    case 3 -> exchange.respond(400, "application/problem+json", REJECTED_CONDITION);
-                    case 4 -> exchange.respond(401, "application/problem+json", "{}");
+                    case 3 -> exchange.respond(401, "application/problem+json", "{}");
                     default -> failTwice(exchange, laterPolls);
                 }
             });
@@ -174,16 +170,13 @@ abstract class ClientPrefixScenarios extends ClientFailoverScenarios {
     }
 
     @Test
-    void aNodeThatRejectsOrIgnoresSnapshotsIsSkipped() throws Exception {
-        String rejecting = startRelease("0.5.0");
+    void anOrdinaryListingIsNeverTakenForASnapshot() {
         inEachLanguage(it -> {
-            String old = rejecting + ","
-                    + it.proxy(0, exchange -> exchange.replace("consistency=snapshot&", "").forward()).url();
             direct.put(it.key("k"), "1");
-            ClientDriver client = it.connect(old);
-            assertThat(client.run("snapshot", it.key(""))).startsWith(TOO_OLD);
-            assertThat(client.run("snapshots", it.key(""))).startsWith(TOO_OLD);
-            assertThat(it.connect(old + "," + cluster.url(0)).run("snapshots", it.key(""))).isEqualTo(state(it, "k=1"));
+            ClientDriver client = it
+                    .connect(it.proxy(0, exchange -> exchange.replace("consistency=snapshot&", "").forward()).url());
+            assertThat(client.run("snapshot", it.key(""))).startsWith("error ").contains("Kadmos-Consistency");
+            assertThat(client.run("snapshots", it.key(""))).startsWith("error ").contains("Kadmos-Consistency");
         });
     }
 

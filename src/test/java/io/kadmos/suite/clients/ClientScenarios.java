@@ -52,6 +52,18 @@ abstract class ClientScenarios extends ClientPrefixScenarios {
     }
 
     @Test
+    void refusesAnEmptyConditionTtlGuardOrPrefix() {
+        inEachLanguage(it -> {
+            ClientDriver client = it.connect();
+            String key = it.key("k");
+            assertThat(client.run("put-unchanged", key, "1")).matches(ETAG);
+            String etag = client.run("put-unchanged", key, "2");
+            assertThat(client.run("accepted-empty-options", key)).isEqualTo("none");
+            assertThat(direct.get(key).orElseThrow().etag()).isEqualTo(etag);
+        });
+    }
+
+    @Test
     void storesTheSameBytesAgainAndChangesAKeyUnlessItIsWriteOnce() {
         underEachPolicy(_ -> true, it -> {
             ClientDriver client = it.connect();
@@ -293,44 +305,6 @@ abstract class ClientScenarios extends ClientPrefixScenarios {
             assertThat(client.run("peek", "huge/large")).isEqualTo("omitted");
             it.meet(() -> direct.delete("huge/large"));
             assertThat(client.run("await", "huge/large", "absent")).isEqualTo("absent");
-        });
-    }
-
-    @Test
-    void aNodeWithoutGuardsAndBoundsDropsNeither() throws Exception {
-        String old = startRelease("0.5.0");
-        inEachLanguage(it -> {
-            ClientDriver client = it.connect(old);
-            for (String name : List.of("a", "\uff5e", "𝄞")) { // in the order of UTF-8, but not of UTF-16
-                assertThat(client.run("put", it.key(name), name)).matches(ETAG);
-            }
-            assertThat(client.run("keys", it.key(""), "-", it.key("\uff5e"))).isEqualTo(it.key("a"));
-            assertThat(client.run("list", it.key(""), "-", it.key("𝄞"))).isEqualTo("a \uff5e");
-            assertThat(client.run("snapshot", it.key(""))).startsWith(TOO_OLD);
-            assertThat(client.run("lock-with", it.key("lock"), "a")).matches(FENCE);
-            assertThat(client.run("update-lock", "b")).isEqualTo("ok");
-            assertThat(client.run("lock-value", it.key("lock"))).isEqualTo("b");
-            assertThat(client.run("transact", it.key("a"), "x", it.key("none"))).startsWith(TOO_OLD);
-            assertThat(client.run("move", it.key("a"), it.key("b"))).startsWith(TOO_OLD);
-            assertThat(client.run("unlock")).isEqualTo("ok");
-            assertThat(client.run("move", it.key("a"), it.key("b"))).isEqualTo("a");
-        });
-    }
-
-    @Test
-    void aNodeWithoutTransactionsServesTheOldOperationsAndIsSkippedForTheNewOnes() throws Exception {
-        String old = startRelease("0.4.0");
-        inEachLanguage(it -> {
-            ClientDriver client = it.connect(old);
-            assertThat(client.run("put", it.key("a"), "7")).matches(ETAG);
-            assertThat(client.run("append", it.key("a"), "8")).startsWith(TOO_OLD);
-            assertThat(client.run("mirror", it.key(""))).startsWith(TOO_OLD);
-            assertThat(client.run("snapshots", it.key(""))).startsWith(TOO_OLD);
-            assertThat(client.run("lock", it.key("lock"), "3600")).startsWith(TOO_OLD);
-            assertThat(client.run("transact", it.key("a"), "8", it.key("none"))).startsWith(TOO_OLD);
-            assertThat(client.run("keys", it.key(""))).isEqualTo(it.key("a"));
-            assertThat(client.run("get", it.key("a"))).isEqualTo("7");
-            assertThat(it.connect(old + "," + cluster.url(0)).run("mirror", it.key(""))).isEqualTo("0");
         });
     }
 }

@@ -34,10 +34,7 @@ import io.kadmos.testing.FaultyProxy;
 import io.kadmos.testing.FaultyProxy.Exchange;
 import io.kadmos.testing.ProcessNode;
 
-/**
- * Runs the {@link ClientScenarios}, the programs of the manual, and programs that were written against
- * the modules of version 0.5.0.
- */
+/** Runs the {@link ClientScenarios} and the programs of the manual. */
 @Tag("long")
 final class ClientsIT extends ClientScenarios {
 
@@ -116,29 +113,6 @@ final class ClientsIT extends ClientScenarios {
     }
 
     @Test
-    void theFunctionsOfTheReleasedModulesKeepTheirFormsAndLoseTheirFaults() throws Exception {
-        FaultyProxy silent = closing(cluster.proxy(0));
-        silent.use(Exchange::staySilent);
-        List<Process> programs = new ArrayList<>();
-        for (var part : Map.of("functions", Map.<String, String>of(), "certificate", Map.of("KADMOS_CA_FILE", ""),
-                "silence", Map.of("KADMOS_URL", silent.url() + "," + cluster.url(1))).entrySet()) {
-            for (ClientLanguage language : ClientExamples.RELEASED_LANGUAGES) {
-                ProcessBuilder program = clients.program(language, "ReleasedUses", environmentWith(part.getValue()));
-                program.command(Stream.concat(program.command().stream(), Stream.of(part.getKey())).toList());
-                programs.add(start(program));
-            }
-        }
-        assertAll(programs.stream().map(program -> () -> succeeded(program)));
-    }
-
-    @Test
-    void theProgramsOfTheReleasedModulesWorkWithOnlyTheirImportChanged() throws Exception {
-        Workload workload = new Workload("Released", ClientExamples.RELEASED_LANGUAGES, Map.of());
-        IntStream.range(0, 10).forEach(_ -> workload.change());
-        workload.assertExact();
-    }
-
-    @Test
     void allProgramsStayExactBehindAFaultyProxyWhileNodesAreKilled() throws Exception {
         AtomicInteger faults = new AtomicInteger();
         Set<String> silenced = ConcurrentHashMap.newKeySet();
@@ -148,8 +122,7 @@ final class ClientsIT extends ClientScenarios {
             proxy.use(exchange -> disturb(exchange, faults, silenced));
             urls.add(proxy.url());
         }
-        Workload workload = new Workload("", List.of(ClientLanguage.values()),
-                Map.of("KADMOS_URL", String.join(",", urls)));
+        Workload workload = new Workload(Map.of("KADMOS_URL", String.join(",", urls)));
         for (int node = 0; node < 2 || (node < MAX_KILLS && workload.isRunning()); node++) {
             restart(node, workload);
         }
@@ -238,26 +211,23 @@ final class ClientsIT extends ClientScenarios {
     /** The programs that count, hold a lock and mirror a prefix, at the same time in several languages. */
     private final class Workload {
 
-        private final String origin;
-        private final List<ClientLanguage> languages;
+        private final List<ClientLanguage> languages = List.of(ClientLanguage.values());
         private final Entry visits;
         private final Map<String, String> config = new TreeMap<>();
         private final List<Process> finite = new ArrayList<>();
 
         /** Returns when the first program holds the lock. */
-        Workload(String origin, List<ClientLanguage> languages, Map<String, String> variables) throws IOException {
-            this.origin = origin;
-            this.languages = languages;
+        Workload(Map<String, String> variables) throws IOException {
             direct.put("visits", "0", WriteOption.ttl(Duration.ofHours(1)), WriteOption.contentType("text/csv"));
             visits = direct.get("visits").orElseThrow();
             direct.keys("config/").forEach(direct::delete);
             IntStream.range(0, 40).forEach(_ -> change());
             for (ClientLanguage language : languages) {
-                start(language, origin + "Config", variables, origin + "config" + language);
-                finite.add(start(language, origin + "Report", variables, origin + "report"));
-                finite.add(start(language, origin + "Counter", variables, origin + "counter"));
+                start(language, "Config", variables, "config" + language);
+                finite.add(start(language, "Report", variables, "report"));
+                finite.add(start(language, "Counter", variables, "counter"));
             }
-            await().atMost(TIMEOUT).until(() -> !lines(origin + "report").isEmpty() || !isRunning());
+            await().atMost(TIMEOUT).until(() -> !lines("report").isEmpty() || !isRunning());
         }
 
         boolean isRunning() {
@@ -283,7 +253,7 @@ final class ClientsIT extends ClientScenarios {
             assertAll(finite.stream().map(program -> () -> succeeded(program)));
             assertThat(direct.get("visits").orElseThrow()).returns("" + VISITS * languages.size(), Entry::text)
                     .returns(visits.expiresAt(), Entry::expiresAt).returns("text/csv", Entry::contentType);
-            List<Long> fences = lines(origin + "report").stream()
+            List<Long> fences = lines("report").stream()
                     .map(line -> Long.valueOf(line.replaceFirst(".* ", ""))).toList();
             assertThat(fences).hasSize(PAGES * languages.size()).isSorted();
             assertThat(fences.stream().distinct()).hasSameSizeAs(languages);
@@ -296,7 +266,7 @@ final class ClientsIT extends ClientScenarios {
         }
 
         private Set<String> lastState(ClientLanguage language) throws IOException {
-            return lines(origin + "config" + language).reversed().stream().limit(1)
+            return lines("config" + language).reversed().stream().limit(1)
                     .flatMap(line -> Stream.of(line.split(" "))).collect(Collectors.toSet());
         }
     }

@@ -82,7 +82,8 @@ final class NginxIT {
     void documentedCommandsProduceTheDocumentedOutput(Proxy proxy) throws IOException {
         deleteAllKeys();
         try (ManualShell manual = new ManualShell(directory.resolve("manual-" + proxy),
-                commands -> NODE_URL.matcher(commands).replaceAll(proxy.url()))) {
+                commands -> NODE_URL.matcher(commands).replaceAll(proxy.url())
+                        .replace("kadmos restore", "kadmos restore --yes"))) { // the cluster is not new here
             manual.send("kadmos() { KADMOS_URL='%s' %s \"$@\"; }".formatted(
                     proxy.url(), JavaCommand.kadmos().quoted()));
             for (String page : PAGES) {
@@ -123,7 +124,8 @@ final class NginxIT {
         assertThat(run(get + "-H 'Accept: application/x-ndjson' " + proxy.url() + "/kv/").lines().count())
                 .isEqualTo(1_000);
         assertThat(run(get + proxy.url() + "/cluster/export > all && tail -1 all")).contains("\"keys\":1000");
-        assertThat(run(get + "-X POST -T - " + proxy.url() + "/cluster/import < all")).contains("\"imported\":1000");
+        assertThat(run(get + "-X POST -T - " + proxy.url() + "/cluster/import?existing=replace < all"))
+                .contains("\"imported\":1000");
     }
 
     @ParameterizedTest

@@ -54,7 +54,7 @@ final class ThawedNodeIT {
                     List.of(port(bob.managementAddress()))))) {
                 String first = "{\"put\":\"started\",\"text\":\"v0\"}\n";
                 String second = "{\"put\":\"key\",\"text\":\"v0\"}\n";
-                Socket running = send(port(alice.address()), BATCH, first, first.length() + second.length());
+                Socket running = send(port(alice.address()), BATCH, "Transfer-Encoding: chunked", chunk(first));
                 await().atMost(TIMEOUT).until(() -> bob.get("started").statusCode() == 200);
 
                 String renewal = "POST /kv/lock?renew=" + bob.post("/kv/lock?lock&lease&ttl=1h", "holder").headers()
@@ -66,7 +66,7 @@ final class ThawedNodeIT {
                 Socket extending = send(port(alice.address()), renewal + "&ttl=1h HTTP/1.1", "");
                 Socket shortening = send(port(alice.address()), renewal + "&ttl=1ms HTTP/1.1", "");
                 Socket ended = send(port(alice.address()), renewal.replace("lock", "deleted") + "&ttl=1h HTTP/1.1", "");
-                write(running, second);
+                write(running, chunk(second) + chunk(""));
                 List<Socket> direct = sendWrites(port(alice.address()));
                 sendWrites(proxy.port());
                 await().atMost(TIMEOUT).until(() -> bob.put("key", "v9") / 100 == 2);
@@ -98,16 +98,19 @@ final class ThawedNodeIT {
     }
 
     private Socket send(int port, String head, String body) throws IOException {
-        return send(port, head, body, body.length());
+        return send(port, head, "Content-Length: " + body.length(), body);
     }
 
-    private Socket send(int port, String head, String start, int length) throws IOException {
+    private Socket send(int port, String head, String framing, String start) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         sockets.add(socket);
         socket.setSoTimeout((int) TIMEOUT.toMillis());
-        write(socket,
-                head + "\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n" + start);
+        write(socket, head + "\r\nHost: localhost\r\nConnection: close\r\n" + framing + "\r\n\r\n" + start);
         return socket;
+    }
+
+    private static String chunk(String text) {
+        return Integer.toHexString(text.length()) + "\r\n" + text + "\r\n";
     }
 
     private static void write(Socket socket, String text) throws IOException {

@@ -93,7 +93,7 @@ final class FullDiskIT {
             fill(node);
             String name = "small-" + names.incrementAndGet();
             status = transact(node, "{'put':'" + name + "','text':''}");
-            assertThat(status).isIn(200, 503, 507);
+            assertThat(status).isIn(200, 503, 507, 520);
             assertThat(status != 507 || node.get(name).statusCode() == 404).as("not applied").isTrue();
         }
 

@@ -26,8 +26,8 @@ import io.kadmos.testing.ProcessNode;
 
 /**
  * Sends random requests to both ports. None may stop the node, cause an internal error, or produce a log line other
- * than the cause of a 503 or 507. {@code -Dstrange.requests=200000} sends more requests, and {@code -Dstrange.seed}
- * reproduces a run.
+ * than the cause of a 503, 507 or 520. {@code -Dstrange.requests=200000} sends more requests, and
+ * {@code -Dstrange.seed} reproduces a run.
  */
 @Tag("long")
 final class StrangeRequestIT {
@@ -41,8 +41,9 @@ final class StrangeRequestIT {
     private static final String STATUS_LINE = "HTTP/1.1 200";
     private static final String NO_RESPONSE = "none";
     /** A node may be out of capacity or time, or be asked for a feature that it need not implement. */
-    private static final Set<String> FAILURES = Set.of("501", "503", "507");
-    private static final String FAILURE_LINE = ".* request failed: method=[A-Z]+ route=\\S+ status=50[37] [ -~]*";
+    private static final Set<String> FAILURES = Set.of("501", "503", "507", "520");
+    private static final String FAILURE_LINE = ".* request failed: method=[A-Z]+ route=\\S+"
+            + " status=5(03|07|20) [ -~]*";
 
     @TempDir
     private Path directory;

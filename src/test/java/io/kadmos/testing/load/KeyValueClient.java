@@ -11,6 +11,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,11 +30,14 @@ import io.kadmos.simulation.checkers.Attempt.Outcome;
 public final class KeyValueClient implements AutoCloseable {
 
     private static final JsonMapper JSON = new JsonMapper();
+    /** A retry must have the bytes of the first attempt, so the content type has the number of the attempt. */
+    private static final String ATTEMPT = "application/x-attempt-";
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(1)).build();
     private final ObservedHistory history;
     private final Pauses pauses;
+    private final Map<Integer, String> bodies = new ConcurrentHashMap<>();
     private final Map<String, Integer> unanswered = new ConcurrentSkipListMap<>();
 
     KeyValueClient(ObservedHistory history, Pauses pauses) {
@@ -51,6 +55,9 @@ public final class KeyValueClient implements AutoCloseable {
     /** Makes one attempt, without retrying. */
     Outcome attempt(Gateway gateway, String key, Action action) throws InterruptedException {
         int number = history.nextNumber();
+        if (action instanceof Action.Put put) {
+            bodies.put(number, put.op().hex());
+        }
         HttpRequest request = request(gateway.request("/kv/" + key), action, number);
         long calledAt = System.nanoTime();
         Outcome outcome = outcome(request, action);
@@ -81,7 +88,7 @@ public final class KeyValueClient implements AutoCloseable {
         return switch (action) {
             case Action.Get() -> to.build();
             case Action.Put(var op, var condition, _) -> named(to, op, condition)
-                    .PUT(BodyPublishers.ofString(Integer.toString(number))).build();
+                    .header("Content-Type", ATTEMPT + number).PUT(BodyPublishers.ofString(op.hex())).build();
             case Action.Delete(var op, var condition) -> named(to, op, condition).DELETE().build();
         };
     }
@@ -109,10 +116,18 @@ public final class KeyValueClient implements AutoCloseable {
         }
     }
 
+    private int attemptOf(HttpResponse<String> response) {
+        int number = Integer.parseInt(response.headers().firstValue("Content-Type").orElseThrow().replace(ATTEMPT, ""));
+        if (!response.body().equals(bodies.get(number))) {
+            throw new AssertionError("attempt " + number + " has not written " + response.body());
+        }
+        return number;
+    }
+
     private Outcome outcome(HttpResponse<String> response, Action action) {
         Optional<Version> version = version(response);
         return switch (response.statusCode()) {
-            case 200 -> new Outcome.Found(Integer.parseInt(response.body(), 10), version.orElseThrow());
+            case 200 -> new Outcome.Found(attemptOf(response), version.orElseThrow());
             case 404 -> new Outcome.Nothing();
             case 201 -> new Outcome.Written(version.orElseThrow(), true);
             case 204 -> action instanceof Action.Delete
