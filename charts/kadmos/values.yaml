@@ -210,12 +210,12 @@ service:
 headlessService:
   annotations: {}
 
-# The chart refuses an Ingress, an HTTPRoute or a LoadBalancer that would publish the API unprotected.
+# The chart refuses an Ingress, an HTTPRoute, a LoadBalancer or a NodePort that would publish the API unprotected.
 expose:
-  # Allow an Ingress without ingress.tlsSecret, and a LoadBalancer without tls.enabled, as when TLS ends at a cloud's
-  # load balancer. The TLS of an HTTPRoute is configured in its Gateway.
+  # Allow an Ingress without ingress.tlsSecret, and a LoadBalancer or NodePort without tls.enabled, as when TLS ends
+  # at a cloud's load balancer. The TLS of an HTTPRoute is configured in its Gateway.
   withoutTls: false
-  # Allow all three with auth.enabled=false. A LoadBalancer with tls.clientAuth=need does not need this.
+  # Allow all four with auth.enabled=false. A LoadBalancer or NodePort with tls.clientAuth=need does not need this.
   withoutTokens: false
 
 # The proxy must leave paths unchanged, and allow bodies as large as your values; see docs/reference/proxies.md. For

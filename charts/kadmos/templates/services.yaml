@@ -2,15 +2,16 @@
 {{- if (.Values.tls).enabled }}
 {{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/service.serversscheme" "https") }}
 {{- end }}
-{{- if eq (toString .Values.service.type) "LoadBalancer" }}
-{{- if and (.Values.tls).enabled (eq (toString .Values.tls.clientAuth) "need") }}
+{{- $type := toString .Values.service.type }}
+{{- if has $type (list "LoadBalancer" "NodePort") }}
+{{- if not (and (.Values.tls).enabled (eq (toString .Values.tls.clientAuth) "need")) }}
+{{- include "kadmos.requireTokens" (list . (print "service.type=" $type)) }}
+{{- else if eq $type "LoadBalancer" }}
 {{- /* Azure would probe with HTTPS, and its probe has no client certificate. */}}
 {{- $probe := printf "service.beta.kubernetes.io/port_%d_health-probe_protocol" (int .Values.service.ports.http) }}
 {{- $annotations = merge $annotations (dict $probe "tcp") }}
-{{- else }}
-{{- include "kadmos.requireTokens" (list . "service.type=LoadBalancer") }}
 {{- end }}
-{{- include "kadmos.requireTls" (list . "service.type=LoadBalancer" "tls.enabled" (.Values.tls).enabled) }}
+{{- include "kadmos.requireTls" (list . (print "service.type=" $type) "tls.enabled" (.Values.tls).enabled) }}
 {{- end }}
 {{- if include "kadmos.hasTraefikTransport" . }}
 {{- /* Traefik joins the namespace and the name, and merges adjacent dashes. */}}

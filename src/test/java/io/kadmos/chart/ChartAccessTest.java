@@ -181,6 +181,8 @@ final class ChartAccessTest {
             httpRoute.enabled=true httpRoute.parentRefs[0].name=a auth.enabled=false   | expose.withoutTokens
             service.type=LoadBalancer                                                  | expose.withoutTls
             service.type=LoadBalancer expose.withoutTls=true auth.enabled=false        | expose.withoutTokens
+            service.type=NodePort                                                      | expose.withoutTls
+            service.type=NodePort expose.withoutTls=true auth.enabled=false            | expose.withoutTokens
             """)
     void publishesAnUnprotectedApiOnlyIfAValueAllowsIt(String values, String consent) throws IOException {
         assertThatThrownBy(() -> render(values)).hasMessageContaining(consent);
@@ -190,7 +192,8 @@ final class ChartAccessTest {
     @ParameterizedTest
     @ValueSource(strings = {"ingress.enabled=true ingress.tlsSecret=a",
             "httpRoute.enabled=true httpRoute.parentRefs[0].name=a",
-            "service.type=LoadBalancer tls.enabled=true tls.existingSecret=a"})
+            "service.type=LoadBalancer tls.enabled=true tls.existingSecret=a",
+            "service.type=NodePort tls.enabled=true tls.existingSecret=a tls.clientAuth=need auth.enabled=false"})
     void publishesAProtectedApi(String values) throws IOException {
         assertThat(render(values).names()).contains("Service kadmos");
     }
