@@ -188,7 +188,7 @@ final class DirectoryWriter {
         }
     }
 
-    /** Whoever may read the new files may also enter their folders. */
+    /** Creates a folder and its missing parents, with execute permission wherever the files have read permission. */
     private void createFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             createFolder(parent(folder));
