@@ -49,8 +49,8 @@ cluster:
   # Part of every node ID. Never change it.
   name: kadmos
   # Number of initial members: these pods, from ordinal 0, bootstrap the cluster, and the others join it. It is
-  # independent of a larger replicaCount, so that scaling does not restart any pod. A sole initial member that loses its
-  # volume while no other pod runs bootstraps a second cluster, so use 1 only with one replica.
+  # independent of a larger replicaCount, so that scaling does not restart any pod. With several replicas, it must be at
+  # least 2, so that one pod with an empty volume cannot bootstrap a second cluster.
   founders: 3
 
 replication:

@@ -40,6 +40,7 @@ final class ChartValuesTest {
             peer.secret                   | x        | at '/peer': additional properties 'secret' not allowed
             replicaCount                  | three    | at '/replicaCount': got string, want integer
             replicaCount                  | -1       | at '/replicaCount': minimum: got -1, want 0
+            cluster.founders              | 1        | cluster.founders must be at least 2 with several replicas
             podManagementPolicy           | Ordered  | at '/podManagementPolicy': value must be one of 'Parallel'
             service.type                  | Cluster  | at '/service/type': value must be one of 'ClusterIP', 'NodePort'
             containerPorts.http           | 80       | at '/containerPorts/http': minimum: got 80, want 1,024
