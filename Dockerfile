@@ -32,7 +32,7 @@ COPY src/main/docker/healthcheck.sh src/main/docker/kadmos ./
 RUN chmod 755 healthcheck.sh kadmos
 
 FROM eclipse-temurin:25-jre-noble
-ARG VERSION=0.13.0
+ARG VERSION=0.14.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Kadmos" \
       org.opencontainers.image.description="A replicated key-value store: a REST gateway in front of an embedded Kademlia node" \

@@ -12,7 +12,7 @@
 
     <groupId>io.kadmos</groupId>
     <artifactId>kadmos</artifactId>
-    <version>0.13.0</version>
+    <version>0.14.0</version>
     <name>Kadmos</name>
     <description>A replicated key-value store: a REST gateway in front of an embedded Kademlia node.</description>
     <licenses>

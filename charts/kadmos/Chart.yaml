@@ -4,7 +4,7 @@ description: A replicated key-value store, a REST gateway in front of an embedde
 type: application
 # Required for the preStop sleep action.
 kubeVersion: ">=1.30.0-0"
-version: 0.13.0
+version: 0.14.0
 # The default image tag.
-appVersion: 0.13.0
+appVersion: 0.14.0
 keywords: [key-value, database, kademlia, http]

@@ -5,7 +5,7 @@
 
     <groupId>io.kadmos</groupId>
     <artifactId>kadmos-client</artifactId>
-    <version>0.13.0</version>
+    <version>0.14.0</version>
     <name>Kadmos client</name>
     <description>The client of the Kadmos key-value store, for Java 17 and later.</description>
     <licenses>

@@ -73,7 +73,7 @@ final class ChartTest {
 
     /** Helm parses a value that consists of digits as a number. */
     @ParameterizedTest
-    @CsvSource({"1, 1", "20261201, 20261201", "v1, v1", "1.10, 1.10", "'', 0.13.0"})
+    @CsvSource({"1, 1", "20261201, 20261201", "v1, v1", "1.10, 1.10", "'', 0.14.0"})
     void takesATagHoweverHelmReadsIt(String tag, String image) throws IOException {
         assertThat(RenderedChart.of(Map.of("image.tag", tag)).nodePod().getContainers().getFirst().getImage())
                 .isEqualTo("kadmos:" + image);

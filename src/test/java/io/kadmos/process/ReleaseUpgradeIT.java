@@ -82,9 +82,9 @@ final class ReleaseUpgradeIT {
         }
     }
 
-    /** The previous release lacks transactions, large values and stored policies there until it meets this one. */
+    /** The cluster was bootstrapped with the first disk format, and has none of the later bootstrap flags. */
     @Test
-    void aClusterWithoutAnyOptInUpgradesAndRollsBack() throws Exception {
+    void aClusterOfTheFirstFormatUpgradesAndRollsBack() throws Exception {
         Release previous = previousRelease();
         Release current = new Release(ProcessNode.jar(), JavaCommand.forNode());
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
@@ -96,8 +96,7 @@ final class ReleaseUpgradeIT {
                 node.awaitReady();
             }
             ProcessNode first = cluster.nodes().getFirst();
-            await().atMost(TIMEOUT).until(() -> storePolicies(first).body().contains("stored-access-off"));
-            try (Phase phase = new Phase("upgrade and rollback without opt-ins", cluster);
+            try (Phase phase = new Phase("upgrade and rollback of an old cluster", cluster);
                     RetriedAdditions additions = new RetriedAdditions(cluster)) {
                 additions.awaitProgress();
                 restart(cluster, first, current);

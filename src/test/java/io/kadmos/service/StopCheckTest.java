@@ -20,6 +20,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.dht.status.SlotActivity;
@@ -175,7 +176,7 @@ final class StopCheckTest {
     private static Peer node(int name, NodeState state, long freeBytes) {
         return new Peer(Character.toString(name), member(name).node(), member(name).disk(),
                 Endpoint.of(new byte[]{10, 0, 0, 1}, 7400), state, Optional.empty(), Instant.EPOCH, 1, "0.3.0", false,
-                Optional.of(new StorageReport(0, 0, freeBytes)), Optional.empty());
+                Optional.of(new StorageReport(0, 0, freeBytes)), Safeguards.NONE);
     }
 
     private static Configuration configuration(int epoch, String members) {

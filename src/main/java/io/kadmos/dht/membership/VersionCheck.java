@@ -24,7 +24,7 @@ final class VersionCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionCheck.class);
     private static final String ADVICE = "either return this node to the version of those nodes and upgrade all nodes"
-            + " to 0.12.0 first, or stop all nodes and start them with this version; see docs/upgrading.md";
+            + " to 0.13.0 first, or stop all nodes and start them with this version; see docs/upgrading.md";
     /** How long a rejected node counts as running after it was last heard. Its handshakes are more frequent. */
     private static final Duration REMEMBERED = Duration.ofMinutes(2);
 
@@ -50,7 +50,7 @@ final class VersionCheck {
 
     /** Checks the introduction of the process at a contact. Returns the rejection if its version is too old. */
     Optional<Disagrees> rejection(Contact contact, Introduction theirs) {
-        if (theirs.protocol() >= context.profile().protocol() - 1) {
+        if (theirs.announcement().profile().protocol() >= context.profile().protocol() - 1) {
             forget(known -> known.who.nodeName().equals(theirs.nodeName()));
             return Optional.empty();
         }

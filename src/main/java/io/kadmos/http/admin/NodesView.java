@@ -41,13 +41,12 @@ public record NodesView(List<Node> nodes) {
     /** The view of a node status. */
     public static NodesView of(NodeStatus status) {
         boolean hasTokens = status.nodes().stream().filter(peer -> peer.state() != NodeState.GONE)
-                .flatMap(peer -> peer.safeguards().stream()).anyMatch(each -> each.hasAny(Safeguards.TOKENS));
+                .anyMatch(peer -> peer.safeguards().hasAny(Safeguards.TOKENS));
         return new NodesView(status.nodes().stream().map(peer -> new Node(peer.name(), peer.id().hex(),
                 peer.disk().hex(), peer.endpoint().toString(), ClusterView.word(peer.state()),
                 peer.roundTrip().map(NodesView::millis).orElse(null), peer.lastSeen(), peer.slots(), peer.release(),
                 peer.isSelf(), peer.storage().map(Storage::of).orElse(null),
-                peer.safeguards().filter(_ -> peer.state() != NodeState.GONE).map(each -> fault(each, hasTokens))
-                        .orElse(null)))
+                peer.state() == NodeState.GONE ? null : fault(peer.safeguards(), hasTokens)))
                 .toList());
     }
 

@@ -44,7 +44,7 @@ class BootstrapMemberTest {
     BootstrapMemberTest() {
         coordinator.on(Request.Hello.class, (hello, caller, reply) -> reply.accept(new Response.Welcome(
                 new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7,
-                        false, new Announcement(NodeProfile.DEFAULT, 0)))));
+                        false, new Announcement(NodeProfile.DEFAULT)))));
         coordinator.connect();
         member.start();
         town.loop.run(SOON);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,27 +15,22 @@ class AnnouncementTest {
     private static final Introduction PLAIN = Examples.all().stream().filter(Request.Hello.class::isInstance)
             .map(hello -> ((Request.Hello) hello).introduction()).findFirst().orElseThrow();
 
-    /** The bytes are those of version 0.12.0 with each placement setting, in the zone "a". */
+    /** The previous protocol reads the first eight bytes by their position. */
     @ParameterizedTest
-    @CsvSource({"AUTO, 00ff00900000006d0161", "BALANCED, 00ff00920000006d0161", "NEAREST, 00ff00900002006d0161"})
-    void appendsTheProtocolToTheBytesOfThePreviousOne(Rule rule, String previous) {
-        Announcement own = new Announcement(NodeProfile.DEFAULT.placing(rule).inZone("a"), 0x6d);
+    @CsvSource({"AUTO, 00ff009000000000", "BALANCED, 00ff009200000000", "NEAREST, 00ff009000020000"})
+    void sendsTheZoneAndTheProtocolAfterEightBytes(Rule rule, String start) {
+        Announcement own = new Announcement(NodeProfile.DEFAULT.placing(rule).inZone("a"));
+
         byte[] hello = new MessageCodec().encode(new Envelope(1, 1, 1, new Request.Hello(PLAIN.announcing(own))));
 
-        assertThat(HexFormat.of().formatHex(hello)).endsWith("47000b" + previous + "02");
-        assertThat(Announcement.read(ByteBuffer.wrap(HexFormat.of().parseHex(previous))))
-                .isEqualTo(new Announcement(new NodeProfile(0, rule, "a"), 0x6d));
+        assertThat(HexFormat.of().formatHex(hello)).endsWith("47000b" + start + "0161" + "03");
     }
 
-    @Test
-    void onlyTheReleaseTellsThePreviousProtocolFromEarlierOnes() {
-        assertThat(ofRelease("0.12.0").protocol()).isEqualTo(NodeProfile.PROTOCOL - 1);
-        assertThat(ofRelease("0.11.0").protocol()).isZero();
-        assertThat(ofRelease("0.1.0").protocol()).isZero();
-    }
-
-    private static Introduction ofRelease(String release) {
-        return new Introduction(PLAIN.nodeName(), PLAIN.disk(), 1, PLAIN.advertised(), null, PLAIN.state(), 0, release,
-                1, false, Announcement.NONE);
+    /** The bytes are those of the versions 0.13.0 and 0.12.0, in the zone "a". */
+    @ParameterizedTest
+    @CsvSource({"00ff00920000006d016102, 2", "00ff00920000006d0161, 0"})
+    void readsTheProtocolOfAnEarlierVersion(String bytes, int protocol) {
+        assertThat(Announcement.read(ByteBuffer.wrap(HexFormat.of().parseHex(bytes))))
+                .isEqualTo(new Announcement(new NodeProfile(protocol, Rule.BALANCED, "a")));
     }
 }

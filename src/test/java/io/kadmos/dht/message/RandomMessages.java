@@ -228,7 +228,7 @@ public final class RandomMessages {
                 maybe(() -> "z" + text(62)));
         return random.nextInt(4) == 0
                 ? Announcement.NONE
-                : new Announcement(profile.with(new Safeguards(random.nextInt(256))), flags().bits());
+                : new Announcement(profile.with(new Safeguards(random.nextInt(256))));
     }
 
     private BootstrapFlags flags() {

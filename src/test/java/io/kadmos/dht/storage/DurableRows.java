@@ -97,11 +97,6 @@ public final class DurableRows {
         });
     }
 
-    /** The disk key of the entry that the format step writes. */
-    public static byte[] nameOfFormat() {
-        return FormatUpgrade.ENTRY.clone();
-    }
-
     /** The metadata of a member of the oldest kind of cluster: its confirmed bootstrap record, without flags. */
     public static List<Disk.Entry> ofOldBootstrap(BootstrapRecord record) {
         return List.of(new Disk.Entry(nameOfBootstrapRecord(), Checksum.append(MetadataFormat.bootstrapRecord(record))),

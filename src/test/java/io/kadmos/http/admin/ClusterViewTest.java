@@ -17,6 +17,7 @@ import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.status.TransferStatus;
 
 final class ClusterViewTest {
@@ -64,6 +65,6 @@ final class ClusterViewTest {
     private static NodeStatus.Peer peer(String name, NodeState state, int slots) {
         return new NodeStatus.Peer(name, Id.ofNode("kadmos", name), new DiskId(1, 2), ENDPOINT, state,
                 Optional.of(Duration.ofMillis(1)), Instant.EPOCH, slots, "test", name.equals("self"),
-                Optional.empty(), Optional.empty());
+                Optional.empty(), Safeguards.NONE);
     }
 }

@@ -6,14 +6,13 @@ import java.util.Map;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.runtime.RowName;
+import io.kadmos.simulation.runtime.SimulatedDisk;
 
 /**
  * The version that each process claims to run, and the disks that earlier versions have left. Every process runs the
  * current code, so only the tests with released jars show what an earlier version really does.
  */
 public final class Releases {
-
-    private static final RowName FORMAT = new RowName(DurableRows.nameOfFormat());
 
     private final Cluster cluster;
     private final Map<Integer, Release> chosen = new HashMap<>();
@@ -40,12 +39,12 @@ public final class Releases {
 
     /** Whether a machine's disk has taken the format step. */
     public static boolean hasCurrentFormat(Machine machine) {
-        return machine.disk().visible().containsKey(FORMAT);
+        return machine.disk().visible().containsKey(SimulatedDisk.FORMAT);
     }
 
     /** Undoes the format step of a stopped machine, which an old version would not have taken. */
     public static void restoreOldFormat(Machine machine) {
-        machine.disk().lose(FORMAT::equals);
+        machine.disk().lose(SimulatedDisk.FORMAT::equals);
     }
 
     /**

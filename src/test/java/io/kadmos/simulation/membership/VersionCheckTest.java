@@ -30,7 +30,7 @@ final class VersionCheckTest {
 
             Readiness readiness = readiness(script, 0);
             assertThat(readiness.reason()).isEqualTo(Readiness.Reason.OLD_PEERS);
-            assertThat(readiness.message()).contains("node-1 (simulated), node-2 (simulated)", "to 0.12.0 first",
+            assertThat(readiness.message()).contains("node-1 (simulated), node-2 (simulated)", "to 0.13.0 first",
                     "stop all nodes");
         })).isEqualTo(Ending.HELD);
     }

@@ -27,6 +27,9 @@ import io.kadmos.simulation.faults.CorruptionLedger;
  */
 public final class SimulatedDisk {
 
+    /** Stands for the format in the identity file. It is in no table of the node. */
+    public static final RowName FORMAT = new RowName(new byte[]{'I'});
+
     private static final long MAX_READ_NANOS = 300_000;
     private static final long RETRY_NANOS = 500_000_000;
     /** A slow sync or a state transfer queues more batches than this. */
@@ -340,6 +343,18 @@ public final class SimulatedDisk {
             }
             unsynced.add(new Batch(batch, durable));
             sync();
+        }
+
+        @Override
+        public void raiseFormat() {
+            if (hasEarlierFormat()) {
+                write(List.of(new Edit(FORMAT.bytes(), new byte[0])), () -> {});
+            }
+        }
+
+        @Override
+        public boolean hasEarlierFormat() {
+            return !visible.containsKey(FORMAT);
         }
 
         @Override

@@ -159,7 +159,7 @@ class ExtremeNumbersTest {
         return Stream.of(new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
                 Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().bootstrapRecord().clusterId(),
                 NodeState.ACTIVE, now() >>> 16, "x", 7, false,
-                new Announcement(NodeProfile.DEFAULT, 0))),
+                new Announcement(NodeProfile.DEFAULT))),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeBootstrap(members.getFirst().disk(), three.cluster().names(), 3, 4),

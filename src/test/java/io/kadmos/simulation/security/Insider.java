@@ -70,7 +70,7 @@ public final class Insider {
         if (to.isServing() && to.node().filter(introducedTo::add).isPresent()) {
             Introduction own = new Introduction("insider", new DiskId(9, 9), 1, ADDRESS,
                     cluster.bootstrapRecord().clusterId(), NodeState.JOINING, 0, "simulated", 1, false,
-                    new Announcement(NodeProfile.DEFAULT, 0));
+                    new Announcement(NodeProfile.DEFAULT));
             channel.send(contact, new MessageCodec().encode(new Envelope(-1, 1_000, 0, new Request.Hello(own))),
                     ORDINARY);
         }

@@ -30,7 +30,7 @@ record RequiredSafeguards(MembershipContext context) {
     void join(BootstrapRecord cluster, Member self, List<Peer> peers) {
         List<Safeguards> others = peers.stream()
                 .filter(peer -> isOf(cluster, peer) || cluster.members().contains(peer.asMember()))
-                .filter(RequiredSafeguards::reports).map(peer -> peer.profile().safeguards()).toList();
+                .filter(RequiredSafeguards::isPresent).map(peer -> peer.profile().safeguards()).toList();
         if (others.stream().anyMatch(Safeguards::demandsTokens)) {
             require(required().with(Safeguards.NEEDS_MODE));
         }
@@ -44,7 +44,7 @@ record RequiredSafeguards(MembershipContext context) {
 
     /** Requires no policies file once another member serves without one, which this node may not have known yet. */
     void met(BootstrapRecord cluster, Peer peer) {
-        if (isOf(cluster, peer) && reports(peer) && !peer.profile().safeguards().demandsPolicies()) {
+        if (isOf(cluster, peer) && isPresent(peer) && !peer.profile().safeguards().demandsPolicies()) {
             require(required().without(Safeguards.NEEDS_POLICIES));
         }
     }
@@ -53,8 +53,8 @@ record RequiredSafeguards(MembershipContext context) {
         return cluster.clusterId().equals(peer.introduction().clusterId());
     }
 
-    private static boolean reports(Peer peer) {
-        return peer.profile().reportsSafeguards() && peer.state() != NodeState.GONE;
+    private static boolean isPresent(Peer peer) {
+        return peer.state() != NodeState.GONE;
     }
 
     private Safeguards required() {

@@ -18,6 +18,7 @@ commonAnnotations: {}
 
 # The image of the nodes and Jobs.
 image:
+  # Replaces the registry in repository, if that has one.
   registry: ""
   repository: kadmos
   # Defaults to the chart's appVersion.
@@ -48,7 +49,8 @@ cluster:
   # Part of every node ID. Never change it.
   name: kadmos
   # Number of initial members: these pods, from ordinal 0, bootstrap the cluster, and the others join it. It is
-  # independent of a larger replicaCount, so that scaling does not restart any pod.
+  # independent of a larger replicaCount, so that scaling does not restart any pod. With several replicas, it must be at
+  # least 2, so that one pod with an empty volume cannot bootstrap a second cluster.
   founders: 3
 
 replication:
@@ -56,7 +58,7 @@ replication:
   factor: 3
   # How long a node may be unresponsive before it is replaced. Must be longer than any restart.
   replaceAfter: 10m
-  # auto, balanced or nearest. With auto, a cluster that was bootstrapped before 0.3.0 keeps nearest and ignores zones.
+  # auto, balanced or nearest. With auto, a cluster keeps the rule with which it was bootstrapped.
   placement: auto
 
 # Any setting, nested or with dots, such as kadmos.http.request-deadline: 3s. Takes precedence over all other values,
@@ -159,9 +161,9 @@ backup:
   schedule: "0 3 * * *"
   # The time zone of the schedule.
   timeZone: Etc/UTC
-  # Number of backups to keep. The volume must have space for one more, or two after an inconsistent backup.
+  # Number of backups to keep. The volume must have space for two more.
   keep: 7
-  # Fail the Job, instead of keeping a backup that is not a snapshot of one moment. Needs an image of 0.6.0 or later.
+  # Discard a backup that is not a snapshot of one moment. The Job fails after such a backup in any case.
   consistent: false
   # A backup that takes longer fails.
   activeDeadlineSeconds: 21600
@@ -174,7 +176,7 @@ backup:
     storageClass: ""
     accessModes: [ReadWriteOnce]
     size: 20Gi
-  # Containers that run after each successful backup, for example to upload it. They can mount the volume "backups".
+  # Containers that run after each backup that was kept, for example to upload it. They can mount the volume "backups".
   afterBackup: []
 
 # The pods of hooks, backup, restore and helm test. They also use nodeSelector, tolerations and the security contexts.
@@ -208,10 +210,19 @@ service:
 headlessService:
   annotations: {}
 
+# The chart refuses an Ingress, an HTTPRoute, a LoadBalancer or a NodePort that would publish the API unprotected.
+expose:
+  # Allow an Ingress without ingress.tlsSecret, and a LoadBalancer or NodePort without tls.enabled, as when TLS ends
+  # at a cloud's load balancer. The TLS of an HTTPRoute is configured in its Gateway.
+  withoutTls: false
+  # Allow all four with auth.enabled=false. A LoadBalancer or NodePort with tls.clientAuth=need does not need this.
+  withoutTokens: false
+
 # The proxy must leave paths unchanged, and allow bodies as large as your values; see docs/reference/proxies.md. For
 # ingress-nginx, set the annotation nginx.ingress.kubernetes.io/proxy-body-size: "0". Traefik and Envoy Gateway
 # merge slashes, unless you set sanitizePath=false, or disableMergeSlashes and escapedSlashesAction=KeepUnchanged.
-# ingress-nginx was retired in March 2026. The chart turns off its retries, which can repeat a write.
+# ingress-nginx was retired in March 2026. The chart turns off its retries and those of F5's NGINX Ingress Controller,
+# which can repeat a write.
 ingress:
   enabled: false
   ingressClassName: ""
