@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.SlotDigest;
@@ -21,9 +22,13 @@ public final class Roster {
 
     private final Map<Member, Duty> duties;
     private final Map<Id, Duty> ofNodes = new LinkedHashMap<>();
+    /** The distinct lists of members in which each member occurs. A small cluster has far fewer lists than slots. */
+    private final Map<Member, List<List<Member>>> replicaSets = new HashMap<>();
 
-    private Roster(Map<Member, Duty> duties) {
+    private Roster(Map<Member, Duty> duties, List<Configuration> configurations) {
         this.duties = duties;
+        configurations.stream().map(Configuration::members).distinct().forEach(members -> members
+                .forEach(member -> replicaSets.computeIfAbsent(member, _ -> new ArrayList<>()).add(members)));
         duties.values().forEach(duty -> ofNodes.merge(duty.member().node(), duty,
                 (a, b) -> a.epochs().size() >= b.epochs().size() ? a : b));
     }
@@ -51,7 +56,7 @@ public final class Roster {
         }
         Map<Member, Duty> duties = new LinkedHashMap<>();
         slots.forEach((member, served) -> duties.put(member, Duty.of(member, served)));
-        return new Roster(duties);
+        return new Roster(duties, configurations);
     }
 
     /** The epochs of some slots, by slot. */
@@ -64,6 +69,17 @@ public final class Roster {
     /** The slots of each node. An earlier disk of the same node may still have its own entry in {@link #duties}. */
     public Map<Id, Duty> ofNodes() {
         return ofNodes;
+    }
+
+    /** Whether each slot of a member has a quorum without some absent members. */
+    public boolean hasQuorums(Member member, Set<Member> absent) {
+        return replicaSets.getOrDefault(member, List.of()).stream().allMatch(members -> members.size()
+                - members.stream().filter(absent::contains).count() >= Configuration.quorumOf(members.size()));
+    }
+
+    /** The members of all slots. */
+    public Set<Member> members() {
+        return duties.keySet();
     }
 
     /** The slots of each member. */

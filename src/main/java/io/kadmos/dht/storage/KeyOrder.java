@@ -31,6 +31,14 @@ public final class KeyOrder {
         this.tombstones = new IndexedTombstones(disk, index);
     }
 
+    /**
+     * The bodies of small values that a listing carries. Those that do not fit are left out, because ending the listing
+     * instead would waste the rows that the other members have read after that point.
+     *
+     * @param maxBytes the size of the whole listing up to which it takes bodies
+     */
+    public record Bodies(Predicate<Slot> slots, int maxBytes) {}
+
     /** The first disk key of the index. */
     public static byte[] firstKey() {
         return Layout.index()[0];
@@ -79,21 +87,14 @@ public final class KeyOrder {
      */
     public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots,
             Consumer<Optional<IndexPage>> listed) {
-        list(range, limit, slots, _ -> false, listed);
+        list(range, limit, slots, new Bodies(_ -> false, 0), Long.MAX_VALUE, listed);
     }
 
-    /** As above, with the bodies of the small values in some slots, as far as they fit. */
-    public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies,
+    /** As above, with bodies. Tombstones that are known to be chosen are listed if their ballots reach a timestamp. */
+    public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots, Bodies bodies, long deletedSince,
             Consumer<Optional<IndexPage>> listed) {
-        list(range, limit, slots, withBodies, Long.MAX_VALUE, listed);
-    }
-
-    /** As above. Tombstones that are known to be chosen are listed only if their ballots reach a timestamp. */
-    public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies,
-            long deletedSince, Consumer<Optional<IndexPage>> listed) {
         if (index.isComplete()) {
-            new RangeScan(disk, rows, range, new RangeScan.Choice(limit, slots, withBodies, deletedSince), listed)
-                    .start();
+            new RangeScan(disk, rows, range, new RangeScan.Choice(limit, slots, bodies, deletedSince), listed).start();
         } else {
             listed.accept(Optional.empty());
         }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
@@ -60,10 +59,9 @@ final class RangeScan {
     /**
      * Selects at most {@code limit} values, among the keys for which {@code slots} returns a slot.
      *
-     * @param withBodies the slots whose small values are listed with their bodies
      * @param deletedSince hidden tombstones are listed only if their ballots reach this HLC timestamp
      */
-    record Choice(int limit, Function<Key, Optional<Slot>> slots, Predicate<Slot> withBodies, long deletedSince) {}
+    record Choice(int limit, Function<Key, Optional<Slot>> slots, KeyOrder.Bodies bodies, long deletedSince) {}
 
     /**
      * An index entry.
@@ -164,7 +162,7 @@ final class RangeScan {
             rows.keyOrder().tombstones()
                     .listed(new Span(Bytes.wrap(firstDue.key().utf8()), KeyRange.justAfter(lastDue.key())), due);
         }
-        new RowSummaries(disk, rows, found, choice.withBodies()).read(until,
+        new RowSummaries(disk, rows, found, choice.bodies()).read(until,
                 listing -> listed.accept(Optional.of(listing)));
     }
 }

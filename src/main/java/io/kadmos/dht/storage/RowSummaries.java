@@ -4,14 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.RecordCodec;
-import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.Disk;
@@ -20,31 +18,26 @@ import io.kadmos.dht.storage.RangeScan.Found;
 
 /**
  * Summarizes the rows that an index scan found, once they are durable (protocol.md R5). A cached row is read from
- * memory, because a write of it may be pending. Every other row is durable and is read from the disk. Event loop only.
+ * memory, because a write of it may be pending. Every other row is durable, and is read from the disk unless its index
+ * entry suffices. Event loop only.
  */
 final class RowSummaries {
-
-    /**
-     * Bodies may fill a listing up to this size. The rest are left out. Ending the listing instead would waste the rows
-     * that every member has read after that point.
-     */
-    static final int MAX_BYTES_WITH_BODIES = 2 * RangeScan.MAX_BYTES;
 
     private final Disk disk;
     private final Rows rows;
     private final List<Found> found;
-    private final Predicate<Slot> withBodies;
+    private final KeyOrder.Bodies bodies;
     /** The summaries in the order of {@link #found}; null where the row no longer exists. */
     private final @Nullable KeyEntry[] entries;
     /** The indexes into {@link #found} of the rows that must be read from the disk. */
     private final List<Integer> unread = new ArrayList<>();
     private int open = 1;
 
-    RowSummaries(Disk disk, Rows rows, List<Found> found, Predicate<Slot> withBodies) {
+    RowSummaries(Disk disk, Rows rows, List<Found> found, KeyOrder.Bodies bodies) {
         this.disk = disk;
         this.rows = rows;
         this.found = found;
-        this.withBodies = withBodies;
+        this.bodies = bodies;
         this.entries = new KeyEntry[found.size()];
     }
 
@@ -59,7 +52,7 @@ final class RowSummaries {
             Found each = found.get(i);
             if (!isInMemory(i, reported)) {
                 entries[i] = new KeyEntry(each.key(), each.summary());
-                if (each.summary() == null) {
+                if (needsRow(each)) {
                     unread.add(i);
                 }
             }
@@ -73,6 +66,13 @@ final class RowSummaries {
                     }
                     reported.run();
                 });
+    }
+
+    /** Whether the index entry has no summary, or the listing carries the body. */
+    private boolean needsRow(Found row) {
+        Summary summary = row.summary();
+        return summary == null || (summary.hasValue() && summary.bytes() <= KeyEntry.MAX_VALUE_BYTES
+                && bodies.slots().test(row.slot()));
     }
 
     private boolean isInMemory(int place, Runnable durable) {
@@ -107,7 +107,7 @@ final class RowSummaries {
     }
 
     private KeyEntry entry(Found row, StoredRecord record) {
-        boolean hasBody = !record.header().tombstone() && withBodies.test(row.slot())
+        boolean hasBody = !record.header().tombstone() && bodies.slots().test(row.slot())
                 && KeyEntry.isListable(record.body());
         return new KeyEntry(row.key(), Summary.of(record), hasBody ? record.body() : null);
     }
@@ -128,7 +128,7 @@ final class RowSummaries {
     }
 
     /** Removes the bodies that do not fit. */
-    private static List<KeyEntry> fitted(List<KeyEntry> listed) {
+    private List<KeyEntry> fitted(List<KeyEntry> listed) {
         int bytes = 0;
         for (KeyEntry entry : listed) {
             bytes += entry.key().length() + (entry.summary() == null ? 0 : RecordCodec.size(entry.summary()));
@@ -136,7 +136,7 @@ final class RowSummaries {
         for (int i = 0; i < listed.size(); i++) {
             KeyEntry entry = listed.get(i);
             bytes += entry.body() == null ? 0 : RecordCodec.size(entry.body());
-            if (bytes > MAX_BYTES_WITH_BODIES) {
+            if (bytes > bodies.maxBytes()) {
                 listed.set(i, new KeyEntry(entry.key(), entry.summary()));
             }
         }

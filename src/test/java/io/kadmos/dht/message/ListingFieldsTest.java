@@ -35,7 +35,7 @@ class ListingFieldsTest {
 
     @Test
     void appendsTheRequestForBodies() {
-        assertAppends(PLAIN, new ListKeys(ALL, 10, 1, 0, true), "76 0000");
+        assertAppends(PLAIN, new ListKeys(ALL, 10, 1, 0, true, List.of()), "76 0000");
     }
 
     @Test

@@ -132,7 +132,7 @@ public final class RandomMessages {
                 new Request.ListKeys(KeyRange.of(text(9), text(9)).from(bytes(size(KeyRange.MAX_BYTES)))
                         .before(text(9)),
                         1 + random.nextInt(Response.KeysListed.MAX_VALUES), random.nextLong(), reading(),
-                        random.nextBoolean()),
+                        random.nextBoolean(), list(5, this::id)),
                 new Request.WatchKeys(new ChangePoint(random.nextLong(), random.nextLong()),
                         new KeyPrefixes(list(KeyPrefixes.MAX_PREFIXES, () -> bytes(size(9)))), random.nextLong()));
     }

@@ -132,13 +132,14 @@ class KeyOrderTest {
         IntStream.range(100, 300).forEach(i -> store("c" + i, 1, "x".repeat(KeyEntry.MAX_VALUE_BYTES)));
         AtomicReference<Optional<IndexPage>> listed = new AtomicReference<>();
 
-        rows.keyOrder().list(ALL, 1_000, KeyOrderTest::slot, _ -> true, listed::set);
+        rows.keyOrder().list(ALL, 1_000, KeyOrderTest::slot, new KeyOrder.Bodies(_ -> true, 500_000), Long.MAX_VALUE,
+                listed::set);
 
         List<KeyEntry> all = listed.get().orElseThrow().rows();
         assertThat(all).hasSize(202);
         assertThat(all.subList(0, 2)).allMatch(row -> row.body() == null);
         assertThat(all.stream().filter(row -> row.body() != null).count() * KeyEntry.MAX_VALUE_BYTES)
-                .isBetween(RowSummaries.MAX_BYTES_WITH_BODIES * 9L / 10, (long) RowSummaries.MAX_BYTES_WITH_BODIES);
+                .isBetween(450_000L, 500_000L);
         assertThat(list(ALL, 1_000).rows()).allMatch(row -> row.body() == null);
     }
 

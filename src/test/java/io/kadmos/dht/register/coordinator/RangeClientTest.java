@@ -58,9 +58,9 @@ class RangeClientTest {
     @Test
     void queriesAFolderAgainWhenItsFirstKeyIsDeleted() {
         list();
-        gateway.reply(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B, C);
+        gateway.reply(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B);
         gateway.reply(GONE, A, B);
-        gateway.reply(listed(row("a/2", VALUE), row("b", VALUE)), A, B, C);
+        gateway.reply(listed(row("a/2", VALUE), row("b", VALUE)), A, B);
         assertThat(reported).containsExactly(new RangePage(List.of(new RangePage.Folder("a/"), found("b")), null));
     }
 
@@ -69,18 +69,19 @@ class RangeClientTest {
         StoredRecord newer = record(2, "w");
         gateway.ranges.list(new KeyRanges(List.of(ALL)), 100, SMALL_VALUES, CALL, reported::add);
 
-        gateway.reply(listed(withBody("a", VALUE), withBody("b", VALUE)), A);
-        gateway.reply(listed(row("a", VALUE), row("b", newer)), B, C);
+        gateway.reply(listed(withBody("a", VALUE), withBody("b", VALUE), withBody("c", VALUE)), A);
+        gateway.reply(listed(row("a", VALUE), row("b", newer), row("c", newer)), B, C);
 
         assertThat(reported).containsExactly(new RangePage(List.of(found("a").with(VALUE.body()),
-                RangePage.Found.of(Key.of("b"), Summary.of(newer))), null));
+                RangePage.Found.of(Key.of("b"), Summary.of(newer)),
+                RangePage.Found.of(Key.of("c"), Summary.of(newer))), null));
     }
 
     @Test
     void readsAnExpiredKeyAlthoughItsBodyWasSent() {
         gateway.ranges.list(new KeyRanges(List.of(ALL)), 100, SMALL_VALUES, CALL, reported::add);
 
-        gateway.reply(listed(withBody("a", EXPIRED)), A, B, C);
+        gateway.reply(listed(withBody("a", EXPIRED)), A, B);
         gateway.reply(current(held(VALUE)), A, B);
 
         assertThat(reported).containsExactly(new RangePage(List.of(found("a").with(VALUE.body())), null));
@@ -89,7 +90,7 @@ class RangeClientTest {
     @Test
     void aPageEndsBeforeAKeyThatCannotBeRead() {
         list();
-        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B, C);
+        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B);
         gateway.pass(CALL.timeout());
         assertThat(reported).containsExactly(new RangePage(List.of(found("a")), "a"));
     }
@@ -106,7 +107,7 @@ class RangeClientTest {
     void allKeysInDoubtAreReadHoweverManyTheyAre() {
         list();
         KeyEntry[] rows = IntStream.range(10, 90).mapToObj(i -> row("k" + i, EXPIRED)).toArray(KeyEntry[]::new);
-        gateway.reply(listed(rows), A, B, C);
+        gateway.reply(listed(rows), A, B);
         for (int i = 0; i < rows.length; i++) {
             gateway.reply(GONE, A, B);
             gateway.pass(Duration.ZERO);
@@ -127,7 +128,7 @@ class RangeClientTest {
     @Test
     void changesDistinguishExpiryFromDeletion() {
         gateway.ranges.changes(ALL, 1, CALL, reported::add);
-        gateway.reply(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B, C);
+        gateway.reply(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B);
         gateway.reply(GONE, A, B);
         assertThat(reported).containsExactly(Optional.of(new KeyChangesPage(
                 List.of(KeyChange.of(Key.of("a"), null, true), KeyChange.of(Key.of("b"), null, false)), null)));
@@ -136,7 +137,7 @@ class RangeClientTest {
     @Test
     void noChangesAreReportedIfOneKeyCannotBeRead() {
         gateway.ranges.changes(ALL, 1, CALL, reported::add);
-        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED)), A, B, C);
+        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED)), A, B);
         gateway.pass(CALL.timeout());
         assertThat(reported).containsExactly(Optional.empty());
     }
@@ -145,9 +146,9 @@ class RangeClientTest {
         gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, METADATA, CALL, reported::add);
     }
 
-    /** All members list one row, and report nothing about the rest of the range. */
+    /** A majority lists one row, and report nothing about the rest of the range. */
     private void allListOnly(KeyEntry only) {
-        gateway.reply(new KeysListed(null, List.of(only), KeyRange.justAfter(only.key())), A, B, C);
+        gateway.reply(new KeysListed(null, List.of(only), KeyRange.justAfter(only.key())), A, B);
     }
 
     private static KeyEntry withBody(String key, StoredRecord stored) {

@@ -25,7 +25,7 @@ import io.kadmos.dht.register.coordinator.listing.RangeResponses.Merged;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 
 /**
- * Lists the first keys of some ranges, range by range. It queries all nodes, reads the keys on which their responses
+ * Lists the first keys of some ranges, range by range. It surveys the nodes, reads the keys on which their responses
  * differ, and queries a second time if the page is not full (protocol.md R21). It calls its listener once. Event loop
  * only.
  */
@@ -81,8 +81,7 @@ public final class RangeRun {
     }
 
     private void merge(RangeSurvey survey, Consumer<Merged> merged) {
-        survey.start(heard -> heard.ifPresentOrElse(replies -> merged.accept(replies.merge(limit - entries.size())),
-                () -> end(survey.obstacle())));
+        survey.start(heard -> heard.ifPresentOrElse(merged, () -> end(survey.obstacle())));
     }
 
     private void readUndecided(Merged merged) {

@@ -1,10 +1,17 @@
 package io.kadmos.dht.register.coordinator.listing;
 
-import java.util.Collection;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.message.Response.NotActive;
@@ -14,6 +21,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.FailureCause;
 import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.coordinator.listing.RangeResponses.Merged;
 import io.kadmos.dht.register.coordinator.round.Backoff;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
@@ -22,8 +30,10 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.Roster.Duty;
 
 /**
- * Queries all nodes about a range until a majority of every slot's members has responded (protocol.md R21). While slots
- * move or nodes start, some nodes are queried again. It calls its listener once. Event loop only.
+ * Queries the nodes about a range until a majority of every slot's members has responded, and merges their responses
+ * (protocol.md R21). It begins with a bare majority if that is near, and asks the other nodes only if it needs them
+ * (protocol.md R38). While slots move or nodes start, some nodes are queried again. It calls its listener once. Event
+ * loop only.
  */
 final class RangeSurvey {
 
@@ -39,6 +49,8 @@ final class RangeSurvey {
      * several times as much as the page, and would make a busy cluster slower still. The survey waits for it instead.
      */
     private static final int MANY_ROWS = 256;
+    /** Reading one key costs about as much as this many rows of a further response. */
+    private static final int ROWS_PER_READ = 32;
 
     private final RangeContext context;
     private final GatewayContext gateway;
@@ -51,6 +63,8 @@ final class RangeSurvey {
     /** Only the first round requests bodies, since their size may be why it did not end in time. */
     private boolean wantsBodies;
     private boolean wantsHidden;
+    private boolean mergesTombstones;
+    private Consumer<Optional<Merged>> done = _ -> {};
     private FailureCause obstacle = Reason.TIMED_OUT;
 
     /**
@@ -78,9 +92,19 @@ final class RangeSurvey {
         return this;
     }
 
-    /** Reports the responses, or empty if the deadline passes before all slots are covered. */
-    void start(Consumer<Optional<RangeResponses>> heard) {
-        new Round(gateway.table().roster().duties(), missing -> ended(missing, heard)).start();
+    /** Makes the result cover all keys of the responses, including the deleted ones. */
+    RangeSurvey mergingTombstones() {
+        mergesTombstones = true;
+        return this;
+    }
+
+    /** Reports the merged responses, or empty if the deadline passes before all slots are covered. */
+    void start(Consumer<Optional<Merged>> listener) {
+        done = listener;
+        Set<Member> omitted = context.omitted().choose();
+        Map<Boolean, List<Duty>> duties = gateway.table().roster().duties().stream()
+                .collect(Collectors.partitioningBy(duty -> omitted.contains(duty.member())));
+        new Round(duties.getOrDefault(false, List.of()), duties.getOrDefault(true, List.of())).start();
     }
 
     /** Why the responses of some nodes are missing, as far as is known. */
@@ -88,104 +112,192 @@ final class RangeSurvey {
         return gateway.diagnosis().explainSlots(obstacle, replies.missing());
     }
 
-    private void ended(List<Slot> missing, Consumer<Optional<RangeResponses>> heard) {
-        if (missing.isEmpty()) {
-            heard.accept(Optional.of(replies));
-            return;
-        }
+    private Merged merge() {
+        return mergesTombstones ? replies.mergeWithTombstones() : replies.merge(most);
+    }
+
+    private void retry(List<Slot> missing) {
         gateway.traceMissingQuorum(missing.getFirst(), deadline);
         missing.stream().limit(MAX_LOOKUPS).forEach(gateway.kademlia()::lookUpMembers);
         gateway.loop().schedule(backoff.next(deadline.remaining()), () -> {
             if (deadline.hasPassed()) {
-                heard.accept(Optional.empty());
+                done.accept(Optional.empty());
             } else {
-                askAgain(replies.missing(), heard);
+                askAgain(replies.missing());
             }
         });
     }
 
-    private void askAgain(List<Slot> missing, Consumer<Optional<RangeResponses>> heard) {
+    private void askAgain(List<Slot> missing) {
         if (missing.isEmpty()) { // since this node learned newer configurations
-            heard.accept(Optional.of(replies));
+            done.accept(Optional.of(merge()));
             return;
         }
-        List<Duty> asked = gateway.table().roster().duties().stream()
-                .filter(duty -> missing.stream().anyMatch(duty.epochs()::containsKey)).toList();
         wantsBodies = false;
-        new Round(asked, stillMissing -> ended(stillMissing, heard)).start();
+        new Round(gateway.table().roster().duties().stream()
+                .filter(duty -> missing.stream().anyMatch(duty.epochs()::containsKey)).toList(), List.of()).start();
     }
 
-    /** One request to each of some nodes. Reports which slots are still missing afterwards. */
+    /** Whether waiting for a late node costs less than reading its share of the bodies key by key. */
+    private boolean lacksManyBodies() {
+        return wantsBodies && replies.rows() >= MANY_ROWS
+                && replies.keysWithoutBody() > replies.rows() / ROWS_PER_READ;
+    }
+
+    /** One request to each of some nodes, and to the omitted ones if those do not suffice. */
     private final class Round {
 
-        private final Collection<Duty> asked;
-        private final Consumer<List<Slot>> ended;
-        private int open;
-        private int awaited;
+        private final List<Duty> first;
+        private final Duration began = gateway.loop().uptime();
+        private final Set<Member> open = new LinkedHashSet<>();
+        /** The open members that have delayed the round once, and are awaited only for their bodies. */
+        private final Set<Member> late = new HashSet<>();
+        private List<Duty> omitted;
         private boolean isOver;
         private Timer waitLimit = () -> {};
 
-        private Round(Collection<Duty> asked, Consumer<List<Slot>> ended) {
-            this.asked = asked;
-            this.ended = ended;
+        private Round(List<Duty> first, List<Duty> omitted) {
+            this.first = first;
+            this.omitted = omitted;
         }
 
         private void start() {
-            List<Member> members = asked.stream().map(Duty::member).toList();
-            open = members.size();
-            awaited = (int) members.stream().filter(gateway.members()::isLikelyToRespond).count();
-            waitLimit = gateway.loop().schedule(gateway.members().hedgeDelay(members, deadline), () -> {
-                waitLimit = gateway.loop().schedule(deadline.share(TIMEOUT_DIVISOR),
-                        () -> end(replies.missing()));
-                if (!wantsBodies || replies.rows() < MANY_ROWS) {
+            ask(first, omitted);
+            if (omitted.isEmpty()) {
+                awaitAll(Duration.ZERO);
+            } else {
+                limitWait(deadline.share(TIMEOUT_DIVISOR), this::askOmitted);
+            }
+        }
+
+        private void ask(List<Duty> asked, List<Duty> others) {
+            List<Id> skipped = others.stream().map(duty -> duty.member().node()).limit(ListKeys.MAX_OMITTED).toList();
+            for (Duty duty : asked) {
+                open.add(duty.member());
+                gateway.members().ask(duty.member(), request(duty, skipped), deadline.call(),
+                        result -> responded(duty, result));
+            }
+        }
+
+        private void askOmitted() {
+            late.addAll(open);
+            late.forEach(context.omitted()::markLate);
+            ask(omitted, first);
+            omitted = List.of();
+            awaitAll(elapsed());
+            endUnlessAwaiting();
+        }
+
+        /** Waits for all nodes until their responses are overdue, and then only for a quorum. */
+        private void awaitAll(Duration atLeast) {
+            limitWait(Collections.max(List.of(atLeast, hedgeDelay())), () -> {
+                limitWait(deadline.share(TIMEOUT_DIVISOR), this::end);
+                if (!lacksManyBodies()) {
                     endIfHeard();
                 }
             });
-            asked.forEach(duty -> gateway.members().ask(duty.member(), nextRequest(duty), deadline.call(),
-                    result -> responded(duty, result)));
+        }
+
+        /** The other nodes have as much work as the first to respond, so they get as much time again. */
+        private void awaitRestOfMajority() {
+            limitWait(Collections.max(List.of(elapsed(), hedgeDelay().minus(elapsed()))), () -> {
+                if (lacksManyBodies()) {
+                    limitWait(deadline.share(2 * TIMEOUT_DIVISOR), this::askOmitted);
+                } else {
+                    askOmitted();
+                }
+            });
         }
 
         private void responded(Duty duty, CallResult result) {
+            KeysListed listed = result instanceof CallResult.Responded(KeysListed rows, _) ? rows : null;
+            if (listed == null) {
+                context.omitted().markLate(duty.member());
+            } else {
+                context.omitted().markResponsive(duty.member());
+            }
             if (isOver) {
                 return;
             }
-            if (result instanceof CallResult.Responded(KeysListed listed, _) && replies.take(duty, listed)) {
+            if (listed != null && replies.take(duty, listed)) {
                 context.comparison().accept(duty.member());
             } else if (result instanceof CallResult.Responded(NotActive _, _)) {
                 obstacle = Reason.NO_INDEX;
             }
-            if (obstacle == Reason.TIMED_OUT && result instanceof CallResult.Responded(KeysListed listed, _)
-                    && listed.served() != null) {
+            if (obstacle == Reason.TIMED_OUT && listed != null && listed.served() != null) {
                 obstacle = Reason.SLOT_INACTIVE;
             }
-            open--;
-            awaited -= gateway.members().isLikelyToRespond(duty.member()) ? 1 : 0;
-            if (open == 0) {
-                end(replies.missing());
-            } else if (awaited <= 0) {
+            open.remove(duty.member());
+            if (omitted.isEmpty()) {
+                endUnlessAwaiting();
+            } else if (open.isEmpty()) {
+                endIfMajorityAgrees();
+            } else if (open.size() == first.size() - 1) {
+                awaitRestOfMajority();
+            }
+        }
+
+        private void endIfMajorityAgrees() {
+            Merged merged = replies.missing().isEmpty() ? merge() : null;
+            if (merged == null || merged.undecided() > 1 + merged.candidates().size() / ROWS_PER_READ) {
+                askOmitted();
+            } else {
+                stop();
+                done.accept(Optional.of(merged));
+            }
+        }
+
+        private void endUnlessAwaiting() {
+            if (open.isEmpty()) {
+                end();
+            } else if (open.stream().noneMatch(member -> gateway.members().isLikelyToRespond(member)
+                    && (!late.contains(member) || lacksManyBodies()))) {
                 endIfHeard();
             }
         }
 
         private void endIfHeard() {
-            List<Slot> missing = replies.missing();
-            if (missing.isEmpty()) {
-                end(missing);
+            if (replies.missing().isEmpty()) {
+                end();
             }
         }
 
-        private void end(List<Slot> missing) {
+        private void end() {
+            stop();
+            List<Slot> missing = replies.missing();
+            if (missing.isEmpty()) {
+                done.accept(Optional.of(merge()));
+            } else {
+                retry(missing);
+            }
+        }
+
+        private void stop() {
             isOver = true;
             waitLimit.cancel();
-            ended.accept(missing);
+        }
+
+        /** Replaces the current limit. The new one does not exceed the deadline. */
+        private void limitWait(Duration time, Runnable action) {
+            waitLimit.cancel();
+            waitLimit = gateway.loop().schedule(Collections.min(List.of(time, deadline.remaining())), action);
+        }
+
+        private Duration hedgeDelay() {
+            return gateway.members().hedgeDelay(List.copyOf(open), deadline);
+        }
+
+        private Duration elapsed() {
+            return gateway.loop().uptime().minus(began);
         }
     }
 
     /** A node holds about the same share of the keys as of the slots, but may hold keys of every folder. */
-    private ListKeys nextRequest(Duty duty) {
+    private ListKeys request(Duty duty, List<Id> omitted) {
         int wanted = most + 1;
         double share = (double) wanted * duty.epochs().size() / gateway.table().space().count();
         int asked = range.isFolded() ? wanted : (int) Math.ceil(share + DEVIATIONS * Math.sqrt(share));
-        return new ListKeys(range, Math.min(asked, wanted), duty.digest(), wantsHidden ? 1 : since, wantsBodies);
+        return new ListKeys(range, Math.min(asked, wanted), duty.digest(), wantsHidden ? 1 : since, wantsBodies,
+                wantsBodies ? omitted : List.of());
     }
 }
