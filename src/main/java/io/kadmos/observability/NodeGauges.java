@@ -104,7 +104,7 @@ final class NodeGauges implements MeterBinder {
         gauge("kadmos.storage.tombstones", "Tombstones and idempotency records on this node",
                 now -> now.rows().tombstones()).register(registry);
         gauge("kadmos.storage.indexed", "Fraction of this node's keys in the listing index; below 1 while the index is"
-                + " built after an upgrade", now -> now.rows().indexed()).register(registry);
+                + " built after an upgrade or a downgrade", now -> now.rows().indexed()).register(registry);
         gauge("kadmos.storage.full", "1 while the volume is above its high watermark and writes that need space are"
                 + " rejected",
                 now -> now.rows().isDiskFull() ? 1 : 0).register(registry);

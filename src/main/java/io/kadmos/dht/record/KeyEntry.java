@@ -15,7 +15,7 @@ import io.kadmos.dht.id.Key;
  */
 public record KeyEntry(Key key, @Nullable Summary summary, @Nullable Body body, boolean isConfirmed) {
 
-    /** The largest value that a listing carries. The key index leads to the row of such a value in any case. */
+    /** The largest value that a listing carries. */
     public static final int MAX_VALUE_BYTES = 4 << 10;
 
     /** The key is required, and a body must fit the summary. */

@@ -26,6 +26,11 @@ import io.kadmos.dht.runtime.EventLoop;
  */
 final class IndexBuild {
 
+    /**
+     * Follows the number in the marker. A release rebuilds an index whose version it does not know, because its writes
+     * could leave entries stale. The entries of version 1, whose marker is only the number, are valid in version 2.
+     */
+    private static final byte VERSION = 2;
     private static final Bounds PAGE = new Bounds(1_024, 256 << 10);
     /** A read error may be temporary. If it persists, the disk is eventually reported as worn. */
     private static final Duration RETRY = Duration.ofMinutes(1);
@@ -57,12 +62,14 @@ final class IndexBuild {
 
     private void complete(long start) {
         index.completed();
-        byte[] value = Checksum.append(ByteBuffer.allocate(Long.BYTES).putLong(start).array());
+        byte[] value = Checksum.append(ByteBuffer.allocate(Long.BYTES + 1).putLong(start).put(VERSION).array());
         disk.write(List.of(new Edit(Layout.indexMark(), value)), () -> {});
     }
 
     private static Optional<Long> number(byte[] value) {
-        return Checksum.verify(value).filter(intact -> intact.remaining() == Long.BYTES).map(ByteBuffer::getLong);
+        return Checksum.verify(value).filter(intact -> intact.remaining() == Long.BYTES
+                || (intact.remaining() == Long.BYTES + 1 && intact.get(Long.BYTES) == VERSION))
+                .map(ByteBuffer::getLong);
     }
 
     /** Deletes an old entry, unless its row has changed since the page was read. */
@@ -76,7 +83,7 @@ final class IndexBuild {
         Key key = Layout.keyOfRow(row.key());
         if (!key.isInternal() && !index.hasWritten(key)) {
             edits.accept(new Edit(Layout.indexed(key.utf8()),
-                    KeyIndex.entry(RowFormat.read(row.value()).map(StoredRow::summary).orElse(null))));
+                    KeyIndex.entry(RowFormat.read(row.value()).orElse(null))));
         }
         done = (double) Layout.slotOf(row.key()).index() / SlotSpace.DEFAULT.count();
     }

@@ -3,23 +3,26 @@ package io.kadmos.dht.storage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecordCodec;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.Disk.Edit;
 
 /**
- * The key index: one entry for every row of a client key, in the byte order of the keys (protocol.md R21).
- * It is updated in the same batch as the row. The entry of a small value is empty and a listing reads the row, so
- * overwriting such a value does not touch the index. The entry of a large value or a tombstone holds a summary of the
- * record, so that a listing reads neither large values nor the row of each deleted key. Only
- * {@link IndexedTombstones} removes an entry whose row stays. Event loop only.
+ * The key index: one entry for every row of a client key, in the byte order of the keys (protocol.md R21, R39). It is
+ * updated in the same batch as the row. An entry holds a summary of the record, so that a listing reads only the rows
+ * whose values it carries. The first overwrite of a small value empties the entry, so that later overwrites do not
+ * touch the index, and a listing then reads the row. Only {@link IndexedTombstones} removes an entry whose row stays.
+ * Event loop only.
  */
 final class KeyIndex {
 
@@ -64,24 +67,35 @@ final class KeyIndex {
 
     /** The index update for a change of a row; empty if there is none. */
     Optional<Edit> edit(Key key, @Nullable StoredRecord before, @Nullable StoredRecord after) {
-        if (key.isInternal() || (isComplete && isSmallValue(before) && isSmallValue(after))) {
+        if (key.isInternal() || (isComplete && hasEmptyEntry(before) && hasEmptyEntry(after))) {
             return Optional.empty();
         }
         if (written != null) {
             written.add(key);
         }
         addedTombstones += SlotDigests.tombstones(RowEdits.header(after));
-        return Optional.of(new Edit(Layout.indexed(key.utf8()), after == null ? null : entry(Summary.of(after))));
+        byte[] entry = after == null ? null : entry(new StoredRow.Inline(after));
+        return Optional.of(new Edit(Layout.indexed(key.utf8()), entry));
     }
 
-    private static boolean isSmallValue(@Nullable StoredRecord record) {
-        return record != null && !record.header().tombstone() && record.body().value().length() <= SMALL_BYTES
-                && !Manifest.isIn(record.body());
+    /** It depends only on the record, because an overwrite does not read the entry that it may have to replace. */
+    private static boolean hasEmptyEntry(@Nullable StoredRecord record) {
+        return record != null && !Manifest.isIn(record.body())
+                && isSmallOverwrite(record.header(), record.body().value().length());
     }
 
-    /** The entry of a row that has this summary; null if the row cannot be read. */
-    static byte[] entry(@Nullable Summary summary) {
-        if (summary == null || (summary.hasValue() && summary.bytes() <= SMALL_BYTES)) {
+    private static boolean isSmallOverwrite(RecordHeader header, int valueBytes) {
+        List<AppliedOp> writes = header.history().newest();
+        return !header.tombstone() && valueBytes <= SMALL_BYTES && (writes.isEmpty() || !writes.getFirst().created());
+    }
+
+    /** The entry of a row, which is null if it cannot be read. */
+    static byte[] entry(@Nullable StoredRow row) {
+        if (row == null || (row instanceof StoredRow.Inline(var record) && hasEmptyEntry(record))) {
+            return SEE_ROW;
+        }
+        Summary summary = row.summary();
+        if (isSmallOverwrite(row.header(), summary.bytes())) { // a small value that is stored apart from its row
             return SEE_ROW;
         }
         byte[] entry = new byte[RecordCodec.size(summary) + Checksum.BYTES];

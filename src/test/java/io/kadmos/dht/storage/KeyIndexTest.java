@@ -10,12 +10,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.IdPrefix;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
@@ -23,6 +25,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
@@ -82,6 +85,19 @@ class KeyIndexTest {
         assertThat(indexed()).isEqualTo(expected());
     }
 
+    /** Version 0.13.0 accepts only a marker of eight bytes, and would leave the summaries of small values stale. */
+    @Test
+    void usesTheIndexOfThePreviousVersionButMarksItAsOfAnother() {
+        start();
+        disk.sync();
+        disk.write(List.of(new Edit(Layout.indexMark(), DurableRows.writeNumber(1))), () -> {});
+        disk.sync();
+
+        assertThat(start().keyOrder().built()).isEqualTo(1);
+        assertThat(entries(new byte[][]{Layout.indexMark(), Layout.next(Layout.indexMark())})).singleElement()
+                .satisfies(mark -> assertThat(mark.value()).hasSize(Long.BYTES + 1 + Checksum.BYTES));
+    }
+
     /** Erases a row together with a change of the slot state, as the activation of a replica does. */
     private static void eraseByActivation(Rows rows, Key key) {
         rows.loadAll(slot(key), Set.of(key), loaded -> rows.replaceState(slot(key), state(), loaded, () -> {}));
@@ -99,8 +115,10 @@ class KeyIndexTest {
         for (Entry row : entries(Layout.rows())) {
             StoredRecord record = DurableRows.read(row.value(), null).orElseThrow();
             boolean isSmall = !record.header().tombstone() && record.body().value().length() <= KeyIndex.SMALL_BYTES;
+            boolean isCreation = record.header().history().newest().getFirst().created();
             if (!Layout.keyOfRow(row.key()).isInternal()) {
-                expected.put(Layout.keyOfRow(row.key()).text(), isSmall ? "see row" : Summary.of(record).toString());
+                expected.put(Layout.keyOfRow(row.key()).text(),
+                        isSmall && !isCreation ? "see row" : Summary.of(record).toString());
             }
         }
         return expected;
@@ -140,9 +158,10 @@ class KeyIndexTest {
         counter++;
         Ballot ballot = new Ballot(1, CLOCK + counter, 42);
         Body body = tombstone ? Body.NONE : new Body("text/plain", Bytes.wrap("x".repeat(bytes).getBytes(UTF_8)));
+        AppliedOp write = new AppliedOp(OpId.once(counter), new Version(CLOCK + counter, 42), counter % 3 == 0, 1);
         return new StoredRecord(
                 new RecordHeader(ballot, new Version(CLOCK + counter, 42), tombstone, RecordHeader.NEVER,
-                        WriteHistory.beginningIn(1)),
+                        WriteHistory.beginningIn(1).push(write)),
                 body);
     }
 

@@ -28,6 +28,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.ResumePoint;
@@ -98,6 +99,7 @@ class CorruptRowTest {
 
     @Test
     void subscribersThatResumeReceiveTheOtherKeysAndLaterTheDiscardedOne() {
+        scenario.put(0, KEY, "first");
         long since = ((Written) scenario.put(0, KEY, "hello")).applied().version().hlc();
         corruptCopiesOf(1);
         scenario.put(0, "k-2", "missed");
@@ -136,6 +138,17 @@ class CorruptRowTest {
             assertThat(subscribers).allSatisfy(each -> assertThat(each.versions()).contains(missed));
             assertThat(one.position()).isGreaterThan(missed.hlc()).isGreaterThan(all.position());
         }
+    }
+
+    @Test
+    void aCorruptKeyThatWasNeverOverwrittenIsListedWithItsVersionUntilItIsDiscarded() {
+        Version version = ((Written) scenario.put(0, KEY, "hello")).applied().version();
+        corruptRowsOf(1);
+        assertThat(listedVersions()).containsExactly(version);
+
+        assertThat(discard()).isEqualTo(new Read(Optional.empty()));
+        scenario.put(0, "another key", "evicts the row");
+        assertThat(listedVersions()).isEmpty();
     }
 
     @Test
@@ -234,6 +247,7 @@ class CorruptRowTest {
 
     private void corrupt(int members, int corrupt) {
         scenario = new Scenario(options(members));
+        scenario.put(0, KEY, "first"); // the key index has no summary of an overwritten value
         scenario.put(0, KEY, "hello");
         corruptCopiesOf(corrupt);
     }
@@ -254,6 +268,12 @@ class CorruptRowTest {
         assertThat(scenario.join(scenario.machine(0).node().orElseThrow().list(slot(), null,
                 Call.within(Scenario.TIMEOUT)))).isInstanceOfSatisfying(KeyPage.class,
                         page -> assertThat(page.corrupt()).isEqualTo(Set.of(Key.of(KEY))));
+    }
+
+    private Stream<Version> listedVersions() {
+        return ((RangePage) scenario.join(scenario.machine(0).node().orElseThrow()
+                .list(new KeyRanges(List.of(KeyRange.of("k-", ""))), 10, Call.within(Scenario.TIMEOUT)))).keys()
+                .stream().map(RangePage.Found::version);
     }
 
     private ReadOutcome discard() {
