@@ -36,7 +36,8 @@ import io.kadmos.service.value.FolderMarker;
 public record FolderService(KeyValueService values, CopyService copies, PolicyEnforcer policies,
         EarlierAttempts attempts, KeyOperations store, GatewaySettings settings) {
 
-    static final int CONCURRENT_DELETES = 64;
+    /** Enough to fill a group of writes (protocol.md R37). */
+    private static final int CONCURRENT_DELETES = 256;
 
     /** A key for which an operation failed. */
     public record Failure(Key key, Problem problem) {}
@@ -100,7 +101,7 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
         authorizeDelete(requester, folder);
         FolderWalk walk = new FolderWalk(values, requester);
         walk.forEach(folder, CONCURRENT_DELETES, entry -> {
-            values.delete(requester, entry.key(), WriteOptions.NONE);
+            values.delete(requester.inBulk(), entry.key(), WriteOptions.NONE);
             return true;
         });
         walk.then(folder, () -> deleteMarker(requester, folder, idempotencyKey));

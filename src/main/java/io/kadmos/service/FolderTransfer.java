@@ -37,6 +37,7 @@ import io.kadmos.service.value.FolderMarker.Role;
 final class FolderTransfer {
 
     private static final int CONCURRENT_COPIES = 4;
+    private static final int CONCURRENT_DELETES = 64;
 
     private final FolderService folders;
     private final Requester requester;
@@ -266,7 +267,7 @@ final class FolderTransfer {
         if (!since.isDated() || unfinished.overlappingMove().isPresent()) {
             return;
         }
-        walk.forEach(destination, FolderService.CONCURRENT_DELETES, entry -> {
+        walk.forEach(destination, CONCURRENT_DELETES, entry -> {
             // A write-once key that already had the bytes of its source keeps its old version.
             if (!entry.version().isDated() || entry.version().compareTo(since) >= 0 || hasArrived(entry)) {
                 return false;

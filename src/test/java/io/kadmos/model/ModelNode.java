@@ -52,6 +52,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.Written;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
@@ -131,8 +132,12 @@ final class ModelNode implements AutoCloseable {
         NodePorts ports = field(usual, "ports");
         loop = new ControlledLoop(ports.loop());
         BootstrapPlan plan = new BootstrapPlan(all.bootstrap().initialMembers(), 1, new SlotSpace(4));
+        RegisterSettings given = all.registers();
+        // The gate passes on one write at a time, so batches and folders would otherwise never form a group.
+        RegisterSettings registers = new RegisterSettings(given.repairInterval(), given.sweepInterval(),
+                given.rowCacheBytes(), given.largestValuesUnderWay(), 0, given.largeValues());
         store = new Node(
-                new NodeSettings(plan, all.kademlia(), all.membership(), all.channel(), all.registers(), all.slots(),
+                new NodeSettings(plan, all.kademlia(), all.membership(), all.channel(), registers, all.slots(),
                         all.profile(), all.inlineBodyBytes()),
                 new NodePorts(loop, ports.transport(), ports.disk(), ports.seeds(), ports.random()),
                 field(usual, "identity"), ModelNode.<Consumer<NodeEvent>>field(usual, "events"));

@@ -2,7 +2,6 @@ package io.kadmos.http.batch;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,18 +24,16 @@ import io.kadmos.service.api.Queueing;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Cost;
+import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.MemoryBudget;
 import io.kadmos.service.value.LineReader;
 
 /**
  * Reads batch lines, checks each like a separate request, and schedules its operation. An operation starts when the
- * result {@value #MAX_BEGUN} lines earlier has been sent and the previous operation on its key has finished. Reading
- * never waits for the client to consume results, so a client may send everything first. Not thread-safe.
+ * {@link BatchWindow} allows it and the previous operation on its key has finished. Reading never waits for the client
+ * to consume results, so a client may send everything first. Not thread-safe.
  */
 final class BatchOperationReader {
-
-    /** Enough to share event loop iterations and disk syncs, while leaving most admission permits to others. */
-    static final int MAX_BEGUN = 64;
 
     /** The memory that a pending line needs in addition to its value: its key, futures or problem. */
     private static final int LINE_OVERHEAD_BYTES = 1024;
@@ -51,8 +48,7 @@ final class BatchOperationReader {
     private final Parts parts;
     private final Requester requester;
     private final Sender sender;
-    /** Completes when a result has been sent; indexed by the operation's number modulo the size. */
-    private final CompletableFuture<?>[] taken = new CompletableFuture<?>[MAX_BEGUN];
+    private final BatchWindow window;
     /** The completion of the latest operation on each key. Finished entries are removed periodically. */
     private final Map<Key, CompletableFuture<?>> latest = new HashMap<>();
     /** No operation starts before this completes. */
@@ -72,10 +68,10 @@ final class BatchOperationReader {
     /** What all batches of a node share. */
     @Component
     record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission,
-            KeyValueService service, RateLimit rate) {
+            KeyValueService service, RateLimit rate, GatewaySettings settings) {
 
         Parts below(String proxyPrefix) {
-            return new Parts(parser, new BatchResultFormat(format, proxyPrefix), admission, service, rate);
+            return new Parts(parser, new BatchResultFormat(format, proxyPrefix), admission, service, rate, settings);
         }
     }
 
@@ -86,7 +82,7 @@ final class BatchOperationReader {
         this.parts = parts;
         this.sender = sender;
         this.requester = sender.requester();
-        Arrays.fill(taken, start);
+        this.window = new BatchWindow(start, parts.settings().requestDeadline(), System::nanoTime);
     }
 
     /** Lets each operation start as soon as its line has been read. */
@@ -132,7 +128,7 @@ final class BatchOperationReader {
     private static int finishWrites(List<Reply> replies, int from, Runnable progress) throws IOException {
         int index = from;
         while (index < replies.size() && !replies.get(index).isRead()
-                && (replies.get(index).outcome().isDone() || index < replies.size() - MAX_BEGUN)) {
+                && (replies.get(index).outcome().isDone() || index < replies.size() - BatchWindow.WIDE)) {
             replies.set(index, replies.get(index).finish());
             progress.run();
             index++;
@@ -171,9 +167,9 @@ final class BatchOperationReader {
             sender.begun().run();
         }
         if (reply != null) {
-            taken[count % MAX_BEGUN] = reply.taken();
+            window.add(reply.taken());
             count++;
-            if (count % MAX_BEGUN == 0) {
+            if (count % BatchWindow.NARROW == 0) {
                 latest.values().removeIf(CompletableFuture::isDone);
                 yieldCarrier();
             }
@@ -240,7 +236,7 @@ final class BatchOperationReader {
     private Reply begin(BatchOperation order) {
         CompletableFuture<?> previous = latest.getOrDefault(order.key(), NOW);
         // The previous operation ends on the event loop, which must not wait for the check of a token.
-        CompletableFuture<?> turn = CompletableFuture.allOf(taken[count % MAX_BEGUN],
+        CompletableFuture<?> turn = CompletableFuture.allOf(window.nextTurn(order instanceof BatchOperation.Write),
                 previous.isDone() ? NOW : previous.thenRunAsync(() -> {}, Thread::startVirtualThread));
         try {
             Reply reply = switch (order) {
@@ -255,7 +251,7 @@ final class BatchOperationReader {
     }
 
     private Reply read(BatchOperation.Get order, CompletableFuture<?> turn) {
-        CompletableFuture<?> next = taken[(count + MAX_BEGUN - 1) % MAX_BEGUN];
+        CompletableFuture<?> next = window.previousTaken();
         PendingOperation<Optional<Read.Value>> reading = parts.service().beginRead(ofLine(), order.key(), turn, next);
         long line = lines.number();
         BatchResultFormat format = parts.format();

@@ -11,15 +11,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Response.Granted;
 import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 
 /** Each field follows the bytes that an older version reads, and has a tag that lets that version skip it. */
 class ListingFieldsTest {
@@ -36,6 +42,31 @@ class ListingFieldsTest {
     @Test
     void appendsTheRequestForBodies() {
         assertAppends(PLAIN, new ListKeys(ALL, 10, 1, 0, true, List.of()), "76 0000");
+    }
+
+    @Test
+    void appendsTheOmittedNodes() {
+        Id node = Id.ofNode("cluster", "node");
+
+        assertAppends(PLAIN, new ListKeys(ALL, 10, 1, 0, false, List.of(node)), "6f 0014" + node.hex());
+    }
+
+    @Test
+    void appendsThatTheRowsOfAGroupStayInTheCache() {
+        assertAppends(new Request.AcceptAll(List.of()), new Request.AcceptAll(List.of(), true), "6b 0000");
+    }
+
+    @Test
+    void appendsEachPromisedRecordOfAGroupWithTheIndexOfItsRequest() {
+        List<Boolean> flags = List.of(true, false);
+        RecordHeader header = new RecordHeader(new Ballot(1, 2, 3), new Version(4, 5), false, RecordHeader.NEVER,
+                WriteHistory.beginningIn(1));
+        String bytes = "00 00000001 %016x %016x %016x %016x %016x 00000001 00".formatted(2, 3, 4, 5, 0);
+
+        assertAppends(new Granted(flags), new Granted(flags, List.of(new PromisedRecord(1, header))),
+                "68 0034 0001" + bytes);
+        assertThat(decode(hex(new Granted(flags)) + ("68 0034 0002" + bytes).replace(" ", "")))
+                .isInstanceOf(Decoded.Malformed.class);
     }
 
     @Test

@@ -74,6 +74,7 @@ public final class RandomMessages {
                 new Request.PrepareAll(list(20, () -> new Request.Prepare(where(), key(), ballot(), bodies()))),
                 new Request.AcceptAll(list(4, () -> new Request.Accept(where(), key(), stored()))),
                 new Response.Granted(list(20, random::nextBoolean)),
+                new Response.Granted(List.of(true, false), List.of(new PromisedRecord(1, header()))),
                 new Request.CheckReplicas(id()), new Response.ReplicasChecked(list(500, this::where)),
                 new Response.SnapshotKept(), new Response.SnapshotListed(
                         list(4, () -> new SnapshotRow(key(), ballot(), maybe(this::stored))), maybe(this::key))));

@@ -10,8 +10,8 @@ class RegisterSettingsTest {
 
     @Test
     void takesOtherBoundsOfMemoryAndKeepsItsIntervals() {
-        assertThat(new RegisterSettings(ofSeconds(1), ofSeconds(2), 3, 4, LargeValueSettings.DEFAULT).within(5, 6))
-                .isEqualTo(new RegisterSettings(ofSeconds(1), ofSeconds(2), 5, 6, LargeValueSettings.DEFAULT));
+        assertThat(new RegisterSettings(ofSeconds(1), ofSeconds(2), 3, 4, 7, LargeValueSettings.DEFAULT).within(5, 6))
+                .isEqualTo(new RegisterSettings(ofSeconds(1), ofSeconds(2), 5, 6, 7, LargeValueSettings.DEFAULT));
     }
 
     @Test

@@ -103,6 +103,13 @@ public final class SimulatedGateway {
                 node -> node.write(attempt.key(), mutation, Call.within(timeout)));
     }
 
+    /** Writes a key as a line of a batch, which shares a group with the other lines (protocol.md R37). */
+    void writeInBatch(Machine through, Ongoing attempt, Mutation mutation, Duration timeout, Consumer<Outcome> done) {
+        history.count("Written in a batch");
+        write(through, attempt, mutation, timeout, done,
+                node -> node.write(attempt.key(), mutation, Call.within(timeout).inBulk()));
+    }
+
     /**
      * Tries a put in a group, as an import does. A group returns no version, so the outcome counts as unknown, and the
      * client's retry shows it. A key that is reported as created must be durable.

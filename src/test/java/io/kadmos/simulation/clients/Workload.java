@@ -46,6 +46,7 @@ public final class Workload {
     private static final int MAX_ATTEMPTS_PER_KEY = LinearizabilityChecker.MAX_ATTEMPTS - 60;
     private static final long MAX_THOUGHT_NANOS = 150_000_000L;
     private static final int MAX_RETRIES = 3;
+    private static final int MAX_BATCH_LINES = 4;
     /** This window plus the longest pause and the longest timeout is shorter than the time tombstones are kept. */
     private static final long RETRY_WINDOW_NANOS = 9_000_000_000L;
     private static final int LATE_RETRY_ONE_IN = 8;
@@ -67,7 +68,9 @@ public final class Workload {
     private final Set<Key> ending = new HashSet<>();
     private final RandomGenerator lister;
     private final RandomGenerator importer;
+    private final RandomGenerator batcher;
     private final boolean isLister;
+    private final boolean sendsBatches;
     private int left;
     private int busyClients;
 
@@ -86,7 +89,9 @@ public final class Workload {
         // A separate generator, so that seeds keep their other random choices.
         this.lister = new SplittableRandom(options.seed() ^ 0x6c697374L);
         this.importer = new SplittableRandom(options.seed() ^ 0x67726f7570L);
+        this.batcher = new SplittableRandom(options.seed() ^ 0x6261746368L);
         this.isLister = lister.nextInt(4) == 0;
+        this.sendsBatches = batcher.nextBoolean();
     }
 
     public History history() {
@@ -153,11 +158,21 @@ public final class Workload {
             gateway.peek(drawMachine(), key, drawTimeout());
             think(this::next);
         } else {
-            boolean isKeyed = random.nextInt(4) > 0;
-            OpId op = isKeyed ? new OpId(1, random.nextLong()) : OpId.once(random.nextLong());
-            write(new Plan(key, op, drawCondition(key), random.nextInt(5) == 0, drawTtl(),
-                    world.scheduler().nowNanos() + RETRY_WINDOW_NANOS), 0, () -> think(this::next));
+            Machine batchGateway = sendsBatches && batcher.nextInt(3) == 0 ? drawMachine() : null;
+            for (int more = batchGateway == null ? 0 : batcher.nextInt(MAX_BATCH_LINES); more > 0; more--) {
+                left--;
+                busyClients++;
+                write(drawPlan(drawKey(), batchGateway), 0, () -> busyClients--);
+            }
+            write(drawPlan(key, batchGateway), 0, () -> think(this::next));
         }
+    }
+
+    private Plan drawPlan(Key key, @Nullable Machine batchGateway) {
+        boolean isKeyed = random.nextInt(4) > 0;
+        OpId op = isKeyed ? new OpId(1, random.nextLong()) : OpId.once(random.nextLong());
+        return new Plan(key, op, drawCondition(key), random.nextInt(5) == 0, drawTtl(),
+                world.scheduler().nowNanos() + RETRY_WINDOW_NANOS, batchGateway);
     }
 
     /** Lists the slot of a key. A key that existed before, and cannot have been removed, must be on the page. */
@@ -170,9 +185,13 @@ public final class Workload {
         }
     }
 
-    /** The parameters of a write, which are the same for all its retries. */
+    /**
+     * The parameters of a write, which are the same for all its retries.
+     *
+     * @param batchGateway the machine that gets the first attempts of all lines of its batch; null for a single write
+     */
     private record Plan(Key key, OpId op, Condition condition, boolean deletes, @Nullable Duration ttl,
-            long retriedUntil) {}
+            long retriedUntil, @Nullable Machine batchGateway) {}
 
     private void write(Plan plan, int retries, Runnable then) {
         if (plan.deletes() || plan.ttl() != null) {
@@ -208,10 +227,12 @@ public final class Workload {
      */
     private void send(Plan plan, boolean isRetry, Supplier<Ongoing> attempt, Mutation mutation,
             Consumer<Outcome> done) {
-        Machine through = drawMachine();
+        Machine through = isRetry || plan.batchGateway() == null ? drawMachine() : plan.batchGateway();
         Duration timeout = drawTimeout();
         if (!(mutation.effect() instanceof Effect.Put(var body, _)) || !gateway.large().choosesUpload(through, body)) {
-            if (!isRetry && mayBeNew(plan) && importer.nextInt(3) == 0) {
+            if (plan.batchGateway() != null) {
+                gateway.writeInBatch(through, attempt.get(), mutation, timeout, done);
+            } else if (!isRetry && mayBeNew(plan) && importer.nextInt(3) == 0) {
                 gateway.writeInGroup(through, attempt.get(), mutation, timeout, done);
             } else {
                 gateway.write(through, attempt.get(), mutation, timeout, done);

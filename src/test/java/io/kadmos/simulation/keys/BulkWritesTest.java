@@ -3,12 +3,18 @@ package io.kadmos.simulation.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.runtime.DiskHealth;
 import io.kadmos.simulation.runtime.RowName;
@@ -42,6 +48,51 @@ class BulkWritesTest {
     void aDeadReplicaDelaysTheWritesOnlyOnce() {
         scenario.machine(2).crash();
         assertThat(load()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aStalledDiskOfTheGatewayDelaysTheWritesOnlyOnce() {
+        scenario.machine(0).disk().hang(true);
+
+        assertThat(load()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aStalledReplicaGetsOnlyALimitedNumberOfWrites() {
+        scenario.put(0, "first", "raises the promise ceiling");
+        scenario.machine(2).disk().hang(true);
+        load();
+
+        assertThat(scenario.machine(2).disk().visible().keySet().stream().filter(RowName::isRecord))
+                .hasSizeLessThan(WRITES * 2 / 3);
+    }
+
+    @Test
+    void aLongBurstNeedsLessThanOneDatagramForEachWrite() {
+        long before = scenario.network().carried();
+        load();
+
+        assertThat(scenario.network().carried() - before).isLessThan(WRITES);
+    }
+
+    @Test
+    void aFailedConditionInAGroupEndsItsTurnOnTheOtherMembers() {
+        List<String> served = new ArrayList<>();
+        scenario.cluster().nodes().onEvent(event -> {
+            if (event instanceof NodeEvent.RequestServed(var type, _)) {
+                served.add(type);
+            }
+        });
+        Mutation.Effect put = new Mutation.Effect.Put(Scenario.body("x"), null);
+
+        var writes = IntStream.range(0, 50).mapToObj(i -> scenario.machine(0).node().orElseThrow().write(
+                Key.of("key-" + i), scenario.mutation(put, Conditions.NEVER), Call.within(Scenario.TIMEOUT).inBulk()))
+                .toList();
+        assertThat(writes).map(scenario::join).allMatch(PreconditionFailed.class::isInstance);
+        scenario.pass(Duration.ofMillis(50));
+
+        assertThat(served).contains("prepare-all");
+        assertThat(Collections.frequency(served, "end-round")).isGreaterThanOrEqualTo(50);
     }
 
     /** Returns the simulated time that the writes took. */

@@ -61,13 +61,24 @@ class MutantTest {
             "RANGE_WITHOUT_TOMBSTONES", "SECOND_PASS_SKIPPED", "PROGRESS_RENEWED", "RESTORED_BY_ANY_QUORUM",
             "LOST_ROWS_UNNOTICED", "PUT_JOINS_LATE", "SUCCESSOR_REUSED", "PREDECESSOR_IS_CHOSEN",
             "COMMIT_KEEPS_VERSION", "RANGE_WITHOUT_HIDDEN", "STATE_READ_LOCALLY", "BLIND_WRITE_OVER_ROWS",
-            "BLIND_WRITE_SKIPS_CACHE", "GROUP_OVER_RECORD", "GROUP_PROMISED_BY_ONE", "GROUP_ACCEPTED_BY_ONE"})
+            "BLIND_WRITE_SKIPS_CACHE", "GROUP_OVER_RECORD", "GROUP_PROMISED_BY_ONE", "GROUP_ACCEPTED_BY_ONE",
+            "GROUP_IGNORES_RECORDS", "GROUP_ACCEPT_FORGOTTEN", "PAGE_WITHOUT_MAJORITY", "LISTED_BALLOT_IGNORED",
+            "SUMMARY_SURVIVES"})
     @Tag("long")
     void isCaughtByEachOfTheFirstSeedsOfItsScript(Mutant mutant) throws Throwable {
         for (long seed = 1; seed <= 3; seed++) {
             assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);
             assertThat(MutantHunt.first(mutant, seed, 1, mutant.shape())).isEqualTo(seed);
         }
+    }
+
+    /** The paths of pages, summaries and groups must also occur among random faults. */
+    @ParameterizedTest
+    @EnumSource(names = {"GROUP_IGNORES_RECORDS", "PAGE_WITHOUT_MAJORITY", "LISTED_BALLOT_IGNORED", "SUMMARY_SURVIVES"})
+    @Tag("long")
+    @Tag("search")
+    void isAlsoCaughtByAnOrdinaryRun(Mutant mutant) throws Throwable {
+        assertThat(Shape.ORDINARY.ending(MutantHunt.first(mutant, 1, SEARCH, Shape.ORDINARY))).isEqualTo(Ending.HELD);
     }
 
     @Test

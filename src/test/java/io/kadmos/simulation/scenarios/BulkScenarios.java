@@ -6,6 +6,7 @@ import static io.kadmos.simulation.script.Facts.isActive;
 import static io.kadmos.simulation.script.Facts.isServing;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,11 +18,16 @@ import io.kadmos.dht.message.BodyInclusion;
 import io.kadmos.dht.message.Envelope;
 import io.kadmos.dht.message.MessageCodec;
 import io.kadmos.dht.message.Request;
+import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.runtime.Partition;
@@ -30,7 +36,7 @@ import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
-/** Blind writes of a bulk copy (protocol.md T15), and groups of new keys (protocol.md R37). */
+/** Blind writes of a bulk copy (protocol.md T15), and groups of writes (protocol.md R37). */
 public final class BulkScenarios {
 
     private static final Duration MOVE = Duration.ofSeconds(30);
@@ -99,20 +105,62 @@ public final class BulkScenarios {
         });
     }
 
-    /** The disks of two members hang between the phases of a group. */
+    /** The disks of two members hang between the phases of a group, which is that of an import or of a batch. */
     public static Ending groupAcceptedByOne(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
             script.distance(Duration.ofMillis(30));
-            CompletableFuture<List<Key>> group = beginGroup(script, 0);
-            script.within(Scenario.TIMEOUT, hasWritten(0));
-            script.machine(1).disk().hang(true);
-            script.machine(2).disk().hang(true);
-            boolean isCreated = !script.reply(group).isEmpty();
-            script.expect(holds(0));
-            if (isCreated) {
-                script.contradict("a key is reported as created while only node-0 has stored it");
+            CompletableFuture<Boolean> isWritten = seed % 2 == 0
+                    ? beginBatch(script, 0, Conditions.NONE).thenApply(Written.class::isInstance)
+                    : beginGroup(script, 0).thenApply(created -> !created.isEmpty());
+            if (acceptOnlyOnTheGateway(script, isWritten)) {
+                script.contradict("a key is reported as written while only node-0 has stored it");
             }
         });
+    }
+
+    /** The write of a batch continues alone after only one member has accepted it in its group. */
+    public static Ending continuedAfterItsGroup(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.distance(Duration.ofMillis(30));
+            if (acceptOnlyOnTheGateway(script, beginBatch(script, 0, Conditions.NONE)) instanceof NotApplied) {
+                script.contradict("a write that node-0 has stored is reported as not applied");
+            }
+        });
+    }
+
+    /** A batch tries to create a key that exists, through a member that has missed its write. */
+    public static Ending batchOverAnExistingKey(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            Partition alone = script.cut((from, to) -> from == 0 && to == 2);
+            script.put(0, "hello");
+            script.pass(Duration.ofSeconds(2));
+            script.heal(alone);
+            script.expect(holds(2).not());
+            if (script.reply(beginBatch(script, 2, IF_ABSENT)) instanceof Written) {
+                script.contradict("a batch creates a key that exists");
+            }
+        });
+    }
+
+    private static <T> T acceptOnlyOnTheGateway(ScriptedScenario script, CompletableFuture<T> write) {
+        script.within(Scenario.TIMEOUT, hasWritten(0));
+        script.machine(1).disk().hang(true);
+        script.machine(2).disk().hang(true);
+        T outcome = script.reply(write);
+        script.expect(holds(0));
+        return outcome;
+    }
+
+    /** Puts the key as the last of so many lines that it is in a group. */
+    private static CompletableFuture<WriteOutcome> beginBatch(ScriptedScenario script, int through,
+            Conditions conditions) {
+        Node node = script.machine(through).node().orElseThrow();
+        List<String> keys = new ArrayList<>(script.otherKeys(2 * RegisterSettings.DEFAULT.shortBurst()));
+        keys.add(script.key());
+        return keys.stream().map(key -> node.write(Key.of(key),
+                new Mutation(OpId.once(keys.indexOf(key)), conditions,
+                        new Mutation.Effect.Put(Scenario.body("line"), null)),
+                Call.within(Scenario.TIMEOUT).inBulk())).toList().getLast();
     }
 
     private static void send(ScriptedScenario script, int machine, Request request) {

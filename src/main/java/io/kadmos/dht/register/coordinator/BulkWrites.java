@@ -1,16 +1,18 @@
 package io.kadmos.dht.register.coordinator;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.coordinator.round.Deadline;
 import io.kadmos.dht.register.coordinator.round.GatewayContext;
 
 /**
- * Paces the writes of batches and imports by their slowest working replica (protocol.md R28).
+ * Paces the single writes of batches and imports by their slowest working replica (protocol.md R28).
  *
  * <p>
  * A write ends when a quorum has accepted it. Without pacing, the two faster members would set the rate, the calls to
@@ -23,13 +25,14 @@ final class BulkWrites {
     private static final Duration POLL = Duration.ofMillis(2);
 
     private final GatewayContext gateway;
-    private final Queue<Waiting> line = new ArrayDeque<>();
+    /** A write that comes from a group has less time left than those that arrived before it. */
+    private final Queue<Waiting> line = new PriorityQueue<>(Comparator.comparing(Waiting::latest));
     private int running;
     private boolean isAdmitting;
     private boolean isPolling;
 
     /** @param latest the uptime at which the write starts in any case */
-    private record Waiting(Key key, Duration latest, Consumer<Runnable> write) {}
+    private record Waiting(Key key, Duration latest, Runnable write) {}
 
     BulkWrites(GatewayContext gateway) {
         this.gateway = gateway;
@@ -38,11 +41,19 @@ final class BulkWrites {
     /**
      * Starts a write when no member of its key is busy, and at the latest after half of its time.
      *
-     * @param write receives what it must run when it has ended
+     * @param write receives the listener for its outcome
      */
-    void run(Key key, Deadline deadline, Consumer<Runnable> write) {
-        line.add(new Waiting(key, gateway.loop().uptime().plus(deadline.share(2)), write));
+    void run(Key key, Deadline deadline, Consumer<WriteOutcome> done, Consumer<Consumer<WriteOutcome>> write) {
+        line.add(new Waiting(key, gateway.loop().uptime().plus(deadline.share(2)), () -> write.accept(outcome -> {
+            ended();
+            done.accept(outcome);
+        })));
         admit();
+    }
+
+    /** The number of writes that run or wait. */
+    int count() {
+        return running + line.size();
     }
 
     private void admit() {
@@ -53,7 +64,7 @@ final class BulkWrites {
         try {
             while (!line.isEmpty() && mayStart(line.element())) {
                 running++;
-                line.remove().write().accept(this::ended);
+                line.remove().write().run();
             }
         } finally {
             isAdmitting = false;

@@ -36,8 +36,8 @@ import io.kadmos.dht.storage.IndexPage;
 final class CacheEviction {
 
     private static final double TARGET = 0.9;
-    /** As for expiry, so that clients that never pause cannot outrun it. */
-    private static final int CONCURRENCY = 64;
+    /** Enough to fill a group of writes (protocol.md R37), so that clients that never pause cannot outrun it. */
+    private static final int CONCURRENCY = 256;
     /** Before each pass, so that the hints of the latest reads arrive first. */
     private static final Duration PAUSE = Duration.ofMillis(500);
     /** After so many passes without an eviction, the members disagree about the oldest values, and any may evict. */
@@ -165,7 +165,7 @@ final class CacheEviction {
         }
         Mutation delete = new Mutation(OpId.once(registers.gateway().random().nextLong()), unchanged(entry.version),
                 new Mutation.Effect.Delete());
-        registers.write(entry.key, delete, CALL, outcome -> {
+        registers.write(entry.key, delete, CALL.inBulk(), outcome -> {
             if (outcome instanceof Written) {
                 idlePasses = 0;
                 evicted.accept(entry.prefix);

@@ -88,6 +88,11 @@ public final class KeyQueues {
         deadline.traceContention();
     }
 
+    /** Takes the turn of a key if it is idle. The caller must then {@link #leave(Key)}. */
+    public boolean enterIfIdle(Key key) {
+        return queues.putIfAbsent(key, new ArrayDeque<>(0)) == null;
+    }
+
     /** Whether proposals wait for a key. */
     public boolean hasWaiting(Key key) {
         Queue<Waiting> line = queues.get(key);
@@ -122,6 +127,12 @@ public final class KeyQueues {
                 && success.seen() != null) {
             refuse(line, success.seen(), success);
         }
+        leave(key);
+    }
+
+    /** The same for a proposal that has not observed the key's version. */
+    public void leave(Key key) {
+        Queue<Waiting> line = queues.get(key);
         Waiting next = line == null ? null : line.poll();
         if (next == null) {
             queues.remove(key);
