@@ -2,12 +2,14 @@ package io.kadmos.cli.keys;
 
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Sizes;
@@ -27,6 +29,8 @@ final class PrefixDelete {
     private final Terminal terminal;
     private final String prefix;
     private final KeyBounds bounds;
+    /** The node's default limit, unless it has rejected a batch of that size. */
+    private int batchKeys = 1_000;
     private long keys;
     private long bytes;
     private long deleted;
@@ -53,7 +57,7 @@ final class PrefixDelete {
         if (keys > 0 && !isDryRun) {
             terminal.confirm("Delete them?", isConfirmed);
             try {
-                deleteAll();
+                deleteAll(range);
             } catch (ClientFailure failure) {
                 throw new Failure("stopped after " + deleted + " of " + keys + " keys: " + failure.getMessage());
             }
@@ -69,16 +73,19 @@ final class PrefixDelete {
     }
 
     /** Applies the upper bound itself, so that no proxy or node that drops the parameter can widen a deletion. */
-    private void deleteAll() {
-        String after = bounds.after;
-        do {
-            Json page = nodes.send(new Request("GET", "/kv/").prefix(prefix).parameter("after", after),
-                    response -> response.jsonWith("keys"));
-            delete(page.list("keys", Json.class).stream().map(entry -> entry.text("key"))
-                    .filter(key -> !isPastBound(key)).toList());
-            terminal.progress(Math.min(1, (double) deleted / keys), deleted + " keys deleted");
-            after = page.has("next") ? page.text("next") : null;
-        } while (after != null && !isPastBound(after));
+    private void deleteAll(KeyListing.Range range) {
+        List<String> batch = new ArrayList<>();
+        KeyListing.forEach(nodes, range, entry -> {
+            if (!isPastBound(entry.text("key"))) {
+                batch.add(entry.text("key"));
+            }
+            if (batch.size() >= batchKeys) {
+                delete(batch);
+                batch.clear();
+                terminal.progress(Math.min(1, (double) deleted / keys), deleted + " keys deleted");
+            }
+        });
+        delete(batch);
     }
 
     /** Keys are ordered by their UTF-8 bytes, unlike Java's strings. */
@@ -101,7 +108,7 @@ final class PrefixDelete {
                 .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8);
         Request request = new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body));
         Set<String> remaining = new LinkedHashSet<>(batch);
-        nodes.send(request.withIdempotencyKeys().slow(),
+        boolean fits = nodes.send(request.withIdempotencyKeys().slow(),
                 response -> {
                     if (response.status() == 413) { // the node's limit is below the default
                         return false;
@@ -115,6 +122,11 @@ final class PrefixDelete {
                     }
                     return true;
                 });
+        if (!fits && batch.size() > 1) {
+            batchKeys = Math.min(batchKeys, Math.ceilDiv(batch.size(), 2));
+            batch.stream().gather(Gatherers.windowFixed(batchKeys)).forEach(this::delete);
+            return;
+        }
         for (String key : remaining) {
             nodes.send(Request.ofKey("DELETE", key).header("Idempotency-Key", idempotencyKey).withIdempotencyKeys(),
                     response -> response.confirmedBy("Kadmos-Replicas").status());
