@@ -46,8 +46,7 @@ public final class SimulatedDisk {
     private DiskHealth health = DiskHealth.GOOD;
     private final SimulatedVolume volume = new SimulatedVolume();
     private boolean hanging;
-    private @Nullable RowName failing;
-    private @Nullable RowName corrupted;
+    private ReadFaults faults = new ReadFaults();
     /** Completions that are delayed while the disk hangs. */
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
@@ -112,8 +111,7 @@ public final class SimulatedDisk {
         visible.clear();
         durableEdits = 0;
         snapshot = null;
-        failing = null;
-        corrupted = null;
+        faults = new ReadFaults();
         ledger.replaced(machine);
     }
 
@@ -193,7 +191,7 @@ public final class SimulatedDisk {
 
     /** Makes every range that contains this row unreadable; null makes all ranges readable again. */
     public void wear(@Nullable RowName row) {
-        failing = row;
+        faults.failing = row;
     }
 
     /**
@@ -204,18 +202,8 @@ public final class SimulatedDisk {
         List<RowName> others = durable.entrySet().stream()
                 .filter(entry -> !entry.getKey().row().isRecord() && entry.getValue().length > 0).map(Map.Entry::getKey)
                 .toList();
-        corrupted = others.isEmpty() ? null : others.get(random.nextInt(others.size()));
-        return corrupted != null;
-    }
-
-    /** The corrupted entry may be empty in a snapshot to which the disk was rolled back. */
-    private byte[] asRead(RowName name, byte[] value) {
-        if (!name.equals(corrupted) || value.length == 0) {
-            return value;
-        }
-        byte[] altered = value.clone();
-        altered[altered.length / 2] ^= 1;
-        return altered;
+        faults.corrupted = others.isEmpty() ? null : others.get(random.nextInt(others.size()));
+        return faults.corrupted != null;
     }
 
     /** Flips one bit of a stored record or loses its separate value if the ledger allows; returns whether it did. */
@@ -314,10 +302,6 @@ public final class SimulatedDisk {
         }
     }
 
-    private boolean hasReadErrors(RowName from, RowName to) {
-        return failing != null && failing.compareTo(from) >= 0 && failing.compareTo(to) < 0;
-    }
-
     /** The disk as one process sees it. */
     private final class Session implements SimulatedVolume.Mounted {
 
@@ -339,7 +323,7 @@ public final class SimulatedDisk {
                     observer.accept(RowWrite.of(machine, change, batch, visible));
                 }
                 apply(visible, name, change.value());
-                corrupted = name.equals(corrupted) ? null : corrupted;
+                faults.corrupted = name.equals(faults.corrupted) ? null : faults.corrupted;
             }
             unsynced.add(new Batch(batch, durable));
             sync();
@@ -362,7 +346,7 @@ public final class SimulatedDisk {
             reads++;
             RowName name = new RowName(key);
             byte[] value = visible.get(name);
-            Reading reading = value == null ? new Reading.Absent() : new Reading.Found(asRead(name, value));
+            Reading reading = value == null ? new Reading.Absent() : new Reading.Found(faults.asRead(name, value));
             if (name.row().isRecord() && health.failsRead(random) && ledger.mayCorrupt(name.row(), machine)) {
                 reading = new Reading.Unreadable("simulated read error");
             }
@@ -374,9 +358,10 @@ public final class SimulatedDisk {
             rangesRead++;
             // A stream of the entries would first count the whole range.
             var found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).keySet()
-                    .stream().map(row -> new Entry(row.bytes(), asRead(row, Objects.requireNonNull(visible.get(row)))))
+                    .stream().map(row -> new Entry(row.bytes(),
+                            faults.asRead(row, Objects.requireNonNull(visible.get(row)))))
                     .iterator());
-            boolean unreadable = hasReadErrors(new RowName(from), new RowName(to))
+            boolean unreadable = faults.failsRange(new RowName(from), new RowName(to))
                     || (new RowName(from).isRecord() && health.failsRead(random));
             entriesScanned += found.entries().size();
             mostOpenScans = Math.max(mostOpenScans, ++openScans);
