@@ -14,7 +14,9 @@ enum ExpensiveWork {
     /** A transaction of 100 puts. */
     TRANSACTIONS,
     /** A batch of 1,000 puts, which counts by its successful lines. etcd has none. */
-    BATCHES;
+    BATCHES,
+    /** A single PUT, which is expensive only in its numbers. */
+    PUTS;
 
     static final int PAGE_KEYS = 1_000;
     static final int TRANSACTION_KEYS = 100;
@@ -32,17 +34,18 @@ enum ExpensiveWork {
             case TRANSACTIONS -> transaction(store, key);
             case BATCHES -> post("/kv/", IntStream.range(0, PAGE_KEYS).mapToObj(index -> put(key.apply(index)) + "\n")
                     .collect(Collectors.joining()));
+            case PUTS -> store.put(key.apply(0), VALUE.getBytes(StandardCharsets.US_ASCII));
         };
     }
 
     /** The successes in a response. A page counts as the share of its keys that it has. */
     double successes(Client.Answer response) {
-        if (response.status() != OK) {
+        if (response.status() / 100 != 2) {
             return 0;
         }
         return switch (this) {
             case PAGES -> (double) count(response, "\"value\":") / PAGE_KEYS;
-            case TRANSACTIONS -> 1;
+            case TRANSACTIONS, PUTS -> 1;
             case BATCHES -> count(response, "\"status\":20");
         };
     }
