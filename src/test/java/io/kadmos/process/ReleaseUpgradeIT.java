@@ -70,7 +70,8 @@ final class ReleaseUpgradeIT {
                 await().atMost(TIMEOUT).until(() -> storePolicies(cluster.nodes().getFirst()).statusCode() == 200);
                 roll(cluster, previous, awaitProgress);
                 await("the import of a newer backup").atMost(TIMEOUT).ignoreException(HttpTimeoutException.class)
-                        .until(() -> cluster.nodes().getFirst().post("/cluster/import", backup).statusCode() == 200);
+                        .until(() -> cluster.nodes().getFirst().post("/cluster/import?existing=replace", backup)
+                                .statusCode() == 200);
                 phase.end();
                 System.out.println(phase);
             }
