@@ -64,6 +64,7 @@ final class RangeSurvey {
     private boolean wantsBodies;
     private boolean wantsHidden;
     private boolean mergesTombstones;
+    private boolean asksAll;
     private Consumer<Optional<Merged>> done = _ -> {};
     private FailureCause obstacle = Reason.TIMED_OUT;
 
@@ -98,10 +99,15 @@ final class RangeSurvey {
         return this;
     }
 
+    /** Omits no node, because a bare majority must read more keys while they are being written. */
+    void askAllAtOnce() {
+        asksAll = true;
+    }
+
     /** Reports the merged responses, or empty if the deadline passes before all slots are covered. */
     void start(Consumer<Optional<Merged>> listener) {
         done = listener;
-        Set<Member> omitted = context.omitted().choose();
+        Set<Member> omitted = asksAll ? Set.of() : context.omitted().choose();
         Map<Boolean, List<Duty>> duties = gateway.table().roster().duties().stream()
                 .collect(Collectors.partitioningBy(duty -> omitted.contains(duty.member())));
         new Round(duties.getOrDefault(false, List.of()), duties.getOrDefault(true, List.of())).start();
