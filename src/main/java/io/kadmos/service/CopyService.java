@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -70,6 +71,12 @@ public final class CopyService {
 
     /** Returns the write of the destination. The conditions apply to the source, and the TTL to the destination. */
     public Written transfer(Requester requester, Transfer transfer, WriteOptions options) throws IOException {
+        return transfer(requester, transfer, options, null);
+    }
+
+    /** Like {@link #transfer(Requester, Transfer, WriteOptions)}, with the version that the destination must have. */
+    public Written transfer(Requester requester, Transfer transfer, WriteOptions options, @Nullable Version replaced)
+            throws IOException {
         transfer.authorize(requester.principal());
         if (transfer.source.equals(transfer.destination)) {
             throw new Problem(Kind.FORBIDDEN, "the destination must differ from the source");
@@ -82,7 +89,7 @@ public final class CopyService {
             if (!options.conditions().hold(Optional.of(value.version()))) {
                 throw Outcomes.preconditionFailed(new PreconditionFailed(Optional.of(value.version())));
             }
-            Written copy = copy(requester, transfer, value, options);
+            Written copy = copy(requester, transfer, value, options, replaced);
             if (transfer.isMove) {
                 deleteSource(requester, transfer.source, value.version(), copy);
             }
@@ -90,10 +97,11 @@ public final class CopyService {
         }
     }
 
-    private Written copy(Requester requester, Transfer transfer, Read.Value value, WriteOptions options)
-            throws IOException {
+    private Written copy(Requester requester, Transfer transfer, Read.Value value, WriteOptions options,
+            @Nullable Version replaced) throws IOException {
         Representation of = Representation.of(value.body());
-        Conditions conditions = transfer.overwrites ? Conditions.NONE : Conditions.NONE.andUnchanged(Optional.empty());
+        Conditions conditions = new Conditions(replaced == null ? null : new Conditions.Tags.OneOf(Set.of(replaced)),
+                transfer.overwrites ? null : new Conditions.Tags.Any());
         Duration timeToLive = options.timeToLive() == null ? timeLeft(transfer.source, value) : options.timeToLive();
         try (InputStream bytes = large.open(requester.whileAllowed(Action.READ, transfer.source), value.body())) {
             return values.put(requester, transfer.destination,
@@ -101,7 +109,12 @@ public final class CopyService {
                     new WriteOptions(conditions, options.idempotencyKey(), timeToLive)
                             .withMovedFrom(transfer.movedFrom()));
         } catch (Problem problem) {
-            throw problem.kind() == Kind.PRECONDITION_FAILED ? destinationExists() : problem;
+            if (problem.kind() != Kind.PRECONDITION_FAILED) {
+                throw problem;
+            }
+            throw transfer.overwrites
+                    ? new Problem(Kind.PRECONDITION_FAILED, "the destination must have the version in \"replaces\"")
+                    : destinationExists();
         }
     }
 

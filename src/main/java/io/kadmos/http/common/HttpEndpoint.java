@@ -29,6 +29,7 @@ import static io.kadmos.http.common.Parameter.PARTIAL;
 import static io.kadmos.http.common.Parameter.PREFIX;
 import static io.kadmos.http.common.Parameter.PRUNE;
 import static io.kadmos.http.common.Parameter.RENEW;
+import static io.kadmos.http.common.Parameter.REPLACES;
 import static io.kadmos.http.common.Parameter.REPLACE_FILES;
 import static io.kadmos.http.common.Parameter.REPORT_CONSISTENCY;
 import static io.kadmos.http.common.Parameter.RESET;
@@ -83,7 +84,7 @@ public enum HttpEndpoint {
     /** The deletion of one key. */
     DELETE("DELETE", "/kv/{key}", accepts(LOCK_KEY, HOLDER_ID).ignores(CONSISTENCY)),
     /** A copy or move of one key. */
-    TRANSFER("COPY MOVE", "/kv/{key}", accepts(TTL).ignores(CONSISTENCY)),
+    TRANSFER("COPY MOVE", "/kv/{key}", accepts(TTL, REPLACES).ignores(CONSISTENCY)),
     /** The acquisition of a lock. */
     ACQUIRE_LOCK("LOCK", "/kv/{key}", accepts(TTL, LEASE, WAIT).ignores(CONSISTENCY)),
     /** The release of a lock. It ignores "ttl", so that one URL serves LOCK and UNLOCK. */

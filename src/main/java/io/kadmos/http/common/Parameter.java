@@ -84,7 +84,9 @@ public enum Parameter {
     /** {@code ?from}. */
     FROM("from"),
     /** {@code ?count}. */
-    COUNT("count");
+    COUNT("count"),
+    /** {@code ?replaces}. */
+    REPLACES("replaces");
 
     private static final Map<String, Parameter> BY_NAME = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(Parameter::text, Function.identity()));

@@ -15,6 +15,7 @@ import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
@@ -35,6 +36,7 @@ import io.kadmos.http.watch.Streams;
 import io.kadmos.http.webdav.Destinations;
 import io.kadmos.http.webdav.Folders;
 import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
 import io.kadmos.service.CopyService;
 import io.kadmos.service.EarlierAttempts;
 import io.kadmos.service.KeyValueService;
@@ -126,6 +128,9 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         CopyService.Transfer transfer = Destinations.of(request, paths);
         WriteOptions options = RequestHeaders.writeOptions(request,
                 Query.of(request).once(Parameter.TTL));
+        Version replaced = exchange.query().once(Parameter.REPLACES).map(text -> Version.parse(text).orElseThrow(
+                () -> Problem.invalid(Problem.Kind.BAD_REQUEST, "replaces", text, "the Kadmos-Version of a value")))
+                .orElse(null);
         Optional<Written> earlier = transfer.isMove() || transfer.source().equals(transfer.destination())
                 ? Optional.empty()
                 : attempts.ofPut(exchange.requester(), transfer.destination(), options.idempotencyKey());
@@ -133,7 +138,7 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
             exchange.stored(earlier.get());
         } else {
             var _ = folders.requireSingleKey(exchange, transfer.source());
-            exchange.stored(copies.transfer(exchange.requester(), transfer, options));
+            exchange.stored(copies.transfer(exchange.requester(), transfer, options, replaced));
         }
     }
 
