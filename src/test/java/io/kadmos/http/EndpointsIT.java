@@ -94,7 +94,8 @@ final class EndpointsIT {
     static void start() {
         node = RunningGateway.startWith(AuditLog.class, new AuditLog(AuditLog.Level.ALL, "alone", AUDIT::add));
         node.put("/kv/lock", "{\"ID\":\"bob\"}");
-        node.put("/cluster/policies", "policies: [{prefix: kept/}]"); // so that a reset is refused, and takes no time
+        // With stored policies, a reset is refused, and takes no time.
+        node.put("/cluster/policies", "policies: [{prefix: kept/, history: {prefix: old/, keep: 1d}}]");
     }
 
     /** A node has no routes of the demo, whose rows are applied by the interceptor of {@code /cluster}. */
@@ -110,6 +111,8 @@ final class EndpointsIT {
     private static Stream<String> queries(HttpEndpoint endpoint) {
         return switch (endpoint) {
             case WATCH_PREFIX, WATCH_KEY -> Stream.of("follow");
+            case READ_HISTORY -> Stream.of("history=old/");
+            case READ_WRITES -> Stream.of("writes=k");
             case UPDATE -> Stream.of("add=1", "append", "touch&ttl=2h");
             case ACQUIRE_BY_POST -> Stream.of("lock");
             case RENEW_LEASE -> Stream.of("renew=LEASE&ttl=2h");
@@ -174,6 +177,10 @@ final class EndpointsIT {
     }
 
     private static boolean selectsAnotherRow(Sample sample, Parameter parameter) {
+        if (sample.route().equals("/kv/") && !sample.method().equals("POST")
+                && List.of(Parameter.FOLLOW, Parameter.HISTORY, Parameter.WRITES).contains(parameter)) {
+            return sample.endpoint() != HttpEndpoint.WATCH_PREFIX;
+        }
         if (parameter == Parameter.LOCK) {
             return sample.endpoint() == HttpEndpoint.PLAIN_POST;
         }

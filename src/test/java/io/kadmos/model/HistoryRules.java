@@ -14,7 +14,26 @@ final class HistoryRules {
 
     private static final Pattern COPY = Pattern.compile("h/.*/[0-9]{8}T[0-9.]{10}Z-[0-9a-f]{32}");
 
+    private static final Pattern DELETION = Pattern.compile("h/.*/deleted-[0-9a-f]{32}");
+
     private HistoryRules() {}
+
+    static boolean isDeletionRecord(String key) {
+        return DELETION.matcher(key).matches();
+    }
+
+    /** The version at the end of a key in the history. */
+    static String versionIn(String key) {
+        return key.substring(key.lastIndexOf('-') + 1);
+    }
+
+    /** What the history must say about a write, if it says anything. */
+    static String factOf(Change change, String version) {
+        if (change.after() == null) {
+            return version + (change.before() == null ? " nothing" : " deleted");
+        }
+        return version + " " + (change.before() == null ? "none" : change.before().version().substring(0, 16));
+    }
 
     /** Exception: the copy of a value is the cluster's own work, and stays even if the write then fails. */
     static boolean isArchiving(Exchange exchange, Change change) {

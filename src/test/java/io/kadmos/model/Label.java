@@ -18,7 +18,7 @@ record Label(String type, String encoding) {
     static final List<String> ENCODINGS = List.of("", "", "", "gzip", "deflate, br");
 
     /** The model does not trust the parser of the product. */
-    private static final Pattern MARKS = Pattern.compile("((; )?;kadmos-(mtime|cache|lease|lock)=\\w+)+$");
+    private static final Pattern MARKS = Pattern.compile("((; )?;kadmos-(mtime|prev|cache|lease|lock)=\\w+)+$");
 
     Label withoutMarks() {
         return new Label(MARKS.matcher(type).replaceFirst(""), encoding);

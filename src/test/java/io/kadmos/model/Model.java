@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
+import io.kadmos.dht.record.Marks;
 import io.kadmos.model.Exchange.Change;
 import io.kadmos.model.PolicyFile.Mode;
 
@@ -23,6 +24,7 @@ final class Model {
     private final StoredAccess stored;
     private final List<Exchange> open = new ArrayList<>();
     private final Set<String> versions = new HashSet<>();
+    private final Set<String> facts = new HashSet<>();
     private final UnfinishedMoves moves = new UnfinishedMoves();
     private final LimitRules limits = new LimitRules();
     private final Retries retries = new Retries();
@@ -132,7 +134,12 @@ final class Model {
             return;
         }
         require(after == null || after.content() != null, "a stored value has all its chunks", key);
+        facts.add(HistoryRules.factOf(change, version));
         if (HistoryRules.isArchiving(owner, change)) {
+            String link = Marks.parse(after.type()).previous();
+            require(link == null || owner.request.kind() == Request.Kind.IMPORT
+                    || facts.contains(HistoryRules.versionIn(key) + " " + link),
+                    "a copy links to the value that its write replaced", change);
             set(key, after);
             return;
         }
@@ -143,6 +150,12 @@ final class Model {
         moves.changed(owner, change);
         owner.changes.add(change);
         set(key, after == null ? null : after.with(origin));
+    }
+
+    /** Exception: a trim records the end of a value without a time, because no record is stored here. */
+    synchronized void recordedDeletion(String record) {
+        require(record.endsWith("0000") || facts.contains(HistoryRules.versionIn(record) + " deleted"),
+                "a history records only deletions that have happened", record);
     }
 
     /** Accepts a change that no request made, if it is an expiry or an eviction. */

@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.FailureCause;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.OutcomeUnknown;
@@ -192,7 +194,11 @@ final class Run {
 
     private void receive(StoreGate.Call call) {
         var queue = call.owner() == null ? null : queues.get(call.owner());
-        if (queue == null) {
+        if (call.written().size() == 1 && HistoryRules.isDeletionRecord(call.written().getFirst())) {
+            noting(() -> model.recordedDeletion(call.written().getFirst())); // no client sees it, so it is not stored
+            call.result().complete(
+                    Written.unchanged(new Applied(new Version(0, 0), true, null, OptionalLong.empty(), null)));
+        } else if (queue == null) {
             call.result().complete(apply(new Waiting(call, model.tokens())));
         } else {
             queue.add(Optional.of(new Waiting(call, model.tokens())));

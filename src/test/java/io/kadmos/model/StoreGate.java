@@ -18,7 +18,9 @@ import io.kadmos.dht.node.BackupSnapshot;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.UploadHandle;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.LastWrite;
 import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
 
 /** Stands between the service layer and the node, and passes each read, listing and write on as a {@link Call}. */
 final class StoreGate {
@@ -26,6 +28,8 @@ final class StoreGate {
     /** The request for which a thread works, which the threads that it starts inherit. */
     static final InheritableThreadLocal<Exchange> OWNER = new InheritableThreadLocal<>();
 
+    /** The node writes these keys whenever it likes. {@code RevertModelIT} tests them. */
+    private static final String HISTORY_GAPS = "\0h";
     private static final List<String> READS = List.of("get", "getFromCache", "getLocked");
 
     private final Function<CompletableFuture<?>, Object> await;
@@ -51,10 +55,18 @@ final class StoreGate {
     Node around(Node real) {
         return proxy(Node.class, invocation -> {
             String name = invocation.getMethod().getName();
+            if (invocation.getArguments().length > 0 && invocation.getArgument(0) instanceof Key key
+                    && key.text().startsWith(HISTORY_GAPS)) {
+                return invoke(real, invocation);
+            }
             if (name.equals("write")) {
                 Key key = invocation.getArgument(0);
                 return hold(real, invocation, key.isInternal() ? List.of() : List.of(key.text()),
                         invocation.<Mutation>getArgument(1).effect() instanceof Mutation.Effect.Delete);
+            }
+            if (isReadOfHistory(name)) {
+                return hold(real, invocation, List.of(), false).thenApply(
+                        result -> result instanceof NotApplied fault ? new LastWrite.Lookup(fault, null) : result);
             }
             if (READS.contains(name) || name.equals("listSnapshot")
                     || (name.equals("list") && invocation.getArgument(0) instanceof KeyRanges)) {
@@ -72,6 +84,12 @@ final class StoreGate {
             Object result = invoke(real, invocation);
             return result instanceof UploadHandle upload ? around(upload, invocation.getArgument(0)) : result;
         });
+    }
+
+    /** The same call is also the check of a guard, which belongs to the commit that follows it. */
+    private static boolean isReadOfHistory(String method) {
+        return method.equals("findLastWrite") && StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("readTraced")));
     }
 
     private BackupSnapshot around(BackupSnapshot real) {

@@ -17,9 +17,11 @@ import io.kadmos.config.settings.ReloadableFile;
 import io.kadmos.config.settings.SettingFiles;
 import io.kadmos.dht.node.Node;
 import io.kadmos.observability.PrefixMeters;
+import io.kadmos.service.document.AccessGate;
 import io.kadmos.service.document.AccessInForce;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.CacheShare;
+import io.kadmos.service.policy.HistoryGaps;
 import io.kadmos.service.policy.Policies;
 import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;
@@ -42,17 +44,19 @@ class PolicyConfiguration {
 
     @Bean
     AccessInForce accessInForce(KadmosSettings settings, Node node, Optional<Authenticator> authenticator,
-            PolicyEnforcer enforcer, PrefixMeters meters) {
+            PolicyEnforcer enforcer, PrefixMeters meters, HistoryGaps gaps) {
         return new AccessInForce(node.access(), authenticator, next -> {
             enforcer.replace(next, settings.storage().cacheReserve().fraction());
+            gaps.policiesChanged(next);
             meters.track(next, enforcer::readsOf, enforcer::rejectionsOf);
         });
     }
 
     /** Runs after the node has started, and before the client port opens. */
     @Bean
+    @SuppressWarnings("checkstyle:ParameterNumber") // it stands for a constructor
     SmartInitializingSingleton policyChanges(KadmosSettings settings, PolicyEnforcer enforcer, ReloadTimer timer,
-            AccessInForce inForce, Optional<NodeScale> scale) {
+            AccessInForce inForce, Optional<NodeScale> scale, HistoryGaps gaps, AccessGate gate) {
         var file = read(settings);
         file.ifPresent(policies -> enforcer.reportFileErrors(policies::error));
         return () -> {
@@ -60,6 +64,12 @@ class PolicyConfiguration {
             file.ifPresent(policies -> {
                 inForce.replaceFile(policies.first());
                 timer.watch(policies, inForce::replaceFile);
+            });
+            gaps.start(() -> {
+                gate.refusal().ifPresent(problem -> {
+                    throw problem;
+                });
+                gate.pass();
             });
         };
     }

@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  * parameters. A mark is therefore written atomically with the value, and survives updates, backups and nodes of
  * versions that do not know it. Every text can be parsed, and prints back unchanged. Immutable.
  *
+ * @param previous in a history, the write that came before the one that this value records (protocol.md P5)
  * @param fileSeconds the modification time of a file in seconds since 1970, as it is stored; a lock has none
  */
-public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
+public record Marks(String mediaType, @Nullable String previous, @Nullable String fileSeconds, Role role) {
 
+    private static final String PREVIOUS = ";kadmos-prev=";
     private static final String FILE_TIME = ";kadmos-mtime=";
     private static final String CACHE = ";kadmos-cache=1";
     /**
@@ -24,6 +26,7 @@ public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
     private static final String LEASE = ";kadmos-lease=";
     private static final String LOCK = ";kadmos-lock=1";
     private static final Pattern SECONDS = Pattern.compile("-?[0-9]{1,11}");
+    private static final Pattern LINK = Pattern.compile("none|[0-9a-f]{16}");
     private static final Pattern LEASE_DIGITS = Pattern.compile("[0-9a-f]{16}");
 
     /** How the policies treat a value. */
@@ -43,12 +46,14 @@ public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
         if (stored.endsWith(LOCK)) {
             String rest = without(LOCK, stored);
             String lease = lastParameter(rest, LEASE, LEASE_DIGITS);
-            return new Marks(lease == null ? rest : without(LEASE + lease, rest), null, new Lock(lease));
+            return new Marks(lease == null ? rest : without(LEASE + lease, rest), null, null, new Lock(lease));
         }
         Role role = stored.endsWith(CACHE) ? new CacheEntry(stored.endsWith(CACHE_WITH_OWN_TTL)) : new Plain();
         String rest = without(suffix(role), stored);
         String seconds = lastParameter(rest, FILE_TIME, SECONDS);
-        return new Marks(seconds == null ? rest : without(FILE_TIME + seconds, rest), seconds, role);
+        String linked = seconds == null ? rest : without(FILE_TIME + seconds, rest);
+        String previous = lastParameter(linked, PREVIOUS, LINK);
+        return new Marks(previous == null ? linked : without(PREVIOUS + previous, linked), previous, seconds, role);
     }
 
     /** The media type without any mark, so that a client cannot set one. */
@@ -73,7 +78,8 @@ public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
 
     /** The content type to store. */
     public String stored() {
-        return mediaType + (fileSeconds == null ? "" : FILE_TIME + fileSeconds) + suffix(role);
+        return mediaType + (previous == null ? "" : PREVIOUS + previous)
+                + (fileSeconds == null ? "" : FILE_TIME + fileSeconds) + suffix(role);
     }
 
     /** The content type that clients see. */
@@ -116,16 +122,22 @@ public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
     }
 
     public Marks withFileTime(long seconds) {
-        return new Marks(mediaType, Long.toString(seconds), role);
+        return new Marks(mediaType, previous, Long.toString(seconds), role);
     }
 
     /** The marks after an update has changed the value, and with it the file time. */
     public Marks withoutFileTime() {
-        return new Marks(mediaType, null, role);
+        return new Marks(mediaType, previous, null, role);
+    }
+
+    /** These marks with a link to the previous write, if the media type leaves space for it. */
+    public Marks after(@Nullable String write) {
+        Marks linked = new Marks(mediaType, write, fileSeconds, role);
+        return linked.fits() ? linked : this;
     }
 
     public Marks asLock(@Nullable String lease) {
-        return new Marks(mediaType, null, new Lock(lease));
+        return new Marks(mediaType, null, null, new Lock(lease));
     }
 
     /** The same marks, except that no lease can renew or release a lock. */
@@ -136,16 +148,18 @@ public record Marks(String mediaType, @Nullable String fileSeconds, Role role) {
     /** The marks of a cache entry. A media type of the maximum length leaves no space to record an own TTL. */
     public Marks asCacheEntry(CacheEntry entry) {
         // White space after a semicolon would look like the empty parameter.
-        Marks marks = new Marks(fileSeconds == null ? mediaType.stripTrailing() : mediaType, fileSeconds, entry);
-        return marks.fits() ? marks : new Marks(marks.mediaType, fileSeconds, new CacheEntry(false));
+        Marks marks = new Marks(fileSeconds == null ? mediaType.stripTrailing() : mediaType, null, fileSeconds, entry);
+        return marks.fits() ? marks : new Marks(marks.mediaType, null, fileSeconds, new CacheEntry(false));
     }
 
     /**
-     * The marks of a value that keeps its file time, but is neither a lock nor a cache entry. An import can store one
-     * role behind another, so the rest is parsed again.
+     * The marks of a value that keeps its file time, but has no link, and is neither a lock nor a cache entry. An
+     * import can store one mark behind another, so the rest is parsed again.
      */
     public Marks asPlain() {
-        return role instanceof Plain ? this : parse(without(suffix(role), stored())).asPlain();
+        return role instanceof Plain && previous == null
+                ? this
+                : parse(new Marks(mediaType, null, fileSeconds, new Plain()).stored()).asPlain();
     }
 
     private static String suffix(Role role) {

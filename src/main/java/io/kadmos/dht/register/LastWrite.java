@@ -11,11 +11,11 @@ import io.kadmos.dht.record.WriteHistory;
  * only its write history shows whether it has stayed absent (protocol.md G3). Any thread may pass it on, but only the
  * event loop may evaluate it.
  *
- * @param version null if the history was empty
+ * @param history the chosen history of the key
  * @param epoch the read used this epoch or a later one
  * @param isRecent whether the read is too recent for the tombstone of a later write to have been dropped
  */
-public record LastWrite(@Nullable Version version, int epoch, BooleanSupplier isRecent) {
+public record LastWrite(WriteHistory history, int epoch, BooleanSupplier isRecent) {
 
     /** Why a write is refused if the key was written after the read, or may have been. */
     public record Superseded() implements Refused.Reason {}
@@ -23,10 +23,9 @@ public record LastWrite(@Nullable Version version, int epoch, BooleanSupplier is
     /** The outcome of the read, and the last write unless the read has failed. */
     public record Lookup(ReadOutcome outcome, @Nullable LastWrite found) {}
 
-    /** The last write in a chosen history. */
-    public static LastWrite in(WriteHistory history, int epoch, BooleanSupplier isRecent) {
-        return new LastWrite(history.newest().isEmpty() ? null : history.newest().getFirst().version(), epoch,
-                isRecent);
+    /** Null if the history was empty. */
+    public @Nullable Version version() {
+        return history.newest().isEmpty() ? null : history.newest().getFirst().version();
     }
 
     /**
@@ -36,6 +35,6 @@ public record LastWrite(@Nullable Version version, int epoch, BooleanSupplier is
     public boolean isStillLastIn(WriteHistory later) {
         return later.newest().isEmpty()
                 ? Integer.compareUnsigned(later.createdEpoch(), epoch) <= 0 || isRecent.getAsBoolean()
-                : later.newest().getFirst().version().equals(version);
+                : later.newest().getFirst().version().equals(version());
     }
 }

@@ -12,6 +12,7 @@ import static io.kadmos.http.common.Parameter.DELIMITER;
 import static io.kadmos.http.common.Parameter.EXISTING;
 import static io.kadmos.http.common.Parameter.FOLLOW;
 import static io.kadmos.http.common.Parameter.FROM;
+import static io.kadmos.http.common.Parameter.HISTORY;
 import static io.kadmos.http.common.Parameter.HOLDER_ID;
 import static io.kadmos.http.common.Parameter.ID;
 import static io.kadmos.http.common.Parameter.INCLUDE_CACHES;
@@ -39,6 +40,7 @@ import static io.kadmos.http.common.Parameter.TTL;
 import static io.kadmos.http.common.Parameter.UNLOCK;
 import static io.kadmos.http.common.Parameter.VALUES;
 import static io.kadmos.http.common.Parameter.WAIT;
+import static io.kadmos.http.common.Parameter.WRITES;
 import static io.kadmos.http.common.ParameterRules.accepts;
 import static io.kadmos.http.common.ParameterRules.reads;
 import static io.kadmos.http.common.ParameterRules.unchecked;
@@ -58,6 +60,10 @@ public enum HttpEndpoint {
 
     /** A change stream of a prefix. */
     WATCH_PREFIX("GET", "/kv/", accepts(FOLLOW, PREFIX, VALUES, INITIAL, RESET, SINCE, LAST_EVENT_ID).when(FOLLOW)),
+    /** A page of a history. */
+    READ_HISTORY("GET", "/kv/", accepts(HISTORY, AFTER).when(HISTORY)),
+    /** The latest writes of a key. */
+    READ_WRITES("GET", "/kv/", accepts(WRITES).when(WRITES)),
     /** A listing or a snapshot. */
     LIST("GET", "/kv/", accepts(PREFIX, AFTER, BEFORE, DELIMITER, LIMIT, VALUES, CONSISTENCY, WAIT, FOLLOW)),
     /** A batch. */

@@ -85,6 +85,10 @@ public enum Parameter {
     FROM("from"),
     /** {@code ?count}. */
     COUNT("count"),
+    /** {@code ?history}. */
+    HISTORY("history"),
+    /** {@code ?writes}. */
+    WRITES("writes"),
     /** {@code ?replaces}. */
     REPLACES("replaces");
 

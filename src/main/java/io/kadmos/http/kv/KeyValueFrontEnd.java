@@ -47,7 +47,7 @@ import io.kadmos.service.limits.Reserved;
 @Component
 record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes, Locks locks, Listings listings,
         Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies,
-        EarlierAttempts attempts) implements FrontEnd {
+        EarlierAttempts attempts, Histories histories) implements FrontEnd {
 
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, COPY,"
             + " MOVE, OPTIONS";
@@ -84,6 +84,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         switch (HttpEndpoint.of(exchange.request()).orElseThrow(this::notAllowed)) {
             case WATCH_PREFIX, WATCH_KEY -> streams.handle(exchange);
             case LIST -> listings.handle(exchange);
+            case READ_HISTORY -> histories.sendPage(exchange);
+            case READ_WRITES -> histories.sendWrites(exchange);
             case BATCH -> batches.handle(exchange);
             case READ -> read(exchange, paths.parse(path));
             case PUT -> writes.put(exchange, paths.parse(path));

@@ -44,6 +44,10 @@ final class ChangeEventFormat {
         this.json = json;
     }
 
+    boolean isHidden(Key key) {
+        return service.isHidden(key);
+    }
+
     /** The start of a stream, which gives the client a resume position before the first event. */
     static byte[] opening(String id) {
         return ascii("retry: " + RETRY.toMillis() + "\nid: " + id + "\n\n");

@@ -210,9 +210,10 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         return now - Math.floorMod(now, POLL_NANOS) + POLL_NANOS;
     }
 
-    /** Sends the changes that were taken, except those that a later page supersedes. Returns how many remained. */
+    /** Sends the changes that were taken, unless they are hidden or a later page supersedes them. Returns how many. */
     private int send(EventStreamWriter out, List<KeyChange> taken) throws IOException, InterruptedException {
-        List<KeyChange> changes = taken.stream().filter(change -> !isSuperseded(change)).toList();
+        List<KeyChange> changes = taken.stream()
+                .filter(change -> !isSuperseded(change) && !parts.messages().isHidden(change.key())).toList();
         if (subject.hasValues()) {
             sendWithValues(out, changes);
         } else if (!changes.isEmpty()) {

@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.ListingDetail;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage;
@@ -180,6 +182,7 @@ final class HistoryTrim {
                 ? previous
                 : wanted;
         deletableBytes -= wanted.getKey() - cut.getKey();
+        recordEndBefore(measured.folder, cut.getValue());
         copiesIn(measured.folder).takeWhile(copy -> copy.name().compareTo(cut.getValue()) < 0)
                 .gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, this::delete)).forEach(outcome -> {
                     if (outcome instanceof NotApplied(var reason)) {
@@ -187,6 +190,34 @@ final class HistoryTrim {
                     }
                 });
         return new Shrunk(cut.getKey() + Math.max(0, measured.bytes - bytes), !cut.equals(wanted));
+    }
+
+    /**
+     * Ensures that the history still shows the deleted copies if the oldest remaining one created its key. The record
+     * of the deletion before it does that, but a crash may have prevented that record (protocol.md P5).
+     */
+    private void recordEndBefore(String folder, String oldestKept) {
+        String lastDeleted = "";
+        Version creation = null;
+        for (Iterator<Found> entries = list(KeyRange.of(folder, "/")).iterator(); entries.hasNext();) {
+            Found entry = entries.next();
+            String previous = Marks.parse(entry.contentType()).previous();
+            if (DeletionRecord.isName(entry.name())) { // the records come after the copies
+                lastDeleted = lastDeleted.equals(previous) ? "" : lastDeleted;
+            } else if (COPY.matcher(entry.name()).matches() && entry.name().compareTo(oldestKept) < 0) {
+                lastDeleted = KeyWrite.linkTo(versionOf(entry));
+            } else if (entry.name().equals(oldestKept) && KeyWrite.CREATED.equals(previous)) {
+                creation = versionOf(entry);
+            }
+        }
+        if (creation != null && !lastDeleted.isEmpty()) {
+            DeletionRecord.write(store, history, folder,
+                    new KeyWrite(Version.undated(creation.hlc() - 1, creation.writer()), lastDeleted, true), "");
+        }
+    }
+
+    private static Version versionOf(Found copy) {
+        return Version.parse(copy.name().substring(copy.name().lastIndexOf('-') + 1)).orElseThrow();
     }
 
     /** A write that fails after it has stored its copy leaves a copy of the current value. */

@@ -41,6 +41,12 @@ public record Policies(List<Policy> all) {
         return null;
     }
 
+    /** Whether a key is the record of a deletion in a history. Listings and change streams leave those out. */
+    public boolean isHidden(String name) {
+        return DeletionRecord.isName(name)
+                && all.stream().anyMatch(each -> each.isArchive() && name.startsWith(each.prefix()));
+    }
+
     /** Equal for files with the same meaning, and 0 without policies. Nodes of different versions compare it. */
     public long hash() {
         String text = all.stream()

@@ -56,6 +56,7 @@ public final class PolicyEnforcer {
     private final LockAllowance locks;
     private final WriteOnce writeOnce;
     private final ValueHistory history;
+    private final HistoryGaps gaps;
     private final int maxInFlight;
     private final Map<String, CacheReads> reads = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> rejections = new ConcurrentHashMap<>();
@@ -68,7 +69,9 @@ public final class PolicyEnforcer {
     /** The reads of one cache through this node since it started. */
     public record CacheReads(LongAdder hits, LongAdder misses) {}
 
-    PolicyEnforcer(KeyOperations store, LargeValues large, Node node, CacheShare memory, GatewaySettings settings) {
+    PolicyEnforcer(KeyOperations store, LargeValues large, Node node, CacheShare memory, GatewaySettings settings,
+            HistoryGaps gaps) {
+        this.gaps = gaps;
         this.store = store;
         this.node = node;
         this.memory = memory;
@@ -239,7 +242,12 @@ public final class PolicyEnforcer {
         Policy policy = policies.of(key);
         return policy == null || !policy.keepsHistory()
                 ? write.apply(Conditions.NONE)
-                : history.replace(policy, requester, key, Conditions.NONE, write, isRepeatable);
+                : history.replace(policy, requester, key, write, isRepeatable);
+    }
+
+    /** What records one import in the histories of its keys. */
+    public HistoryGaps.Restore beginRestore() {
+        return gaps.new Restore(this::policies);
     }
 
     /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */

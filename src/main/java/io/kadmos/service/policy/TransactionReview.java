@@ -5,13 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Gatherers;
@@ -21,6 +19,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Expiry;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
@@ -58,7 +57,8 @@ public final class TransactionReview implements AutoCloseable {
     private final Requester requester;
     private final Transaction transaction;
     private final List<Runnable> claims = new ArrayList<>();
-    private final Set<Policy> histories = new HashSet<>();
+    /** The values that the latest attempt has copied, with their policies. */
+    private final Map<Found, Policy> archived = new HashMap<>();
 
     TransactionReview(PolicyEnforcer enforcer, KeyOperations store, CacheWrites caches, Quotas quotas,
             ValueHistory history, int maxInFlight, Requester requester, Transaction transaction) {
@@ -174,12 +174,13 @@ public final class TransactionReview implements AutoCloseable {
                 replaced.put(part, part.check(() -> archivable(policy, present)));
             }
         }
-        replaced.values().forEach(found -> histories.add(Objects.requireNonNull(policies.of(found.key()))));
-        saveAll(policies, replaced);
+        archived.clear();
+        replaced.values().forEach(found -> archived.put(found, Objects.requireNonNull(policies.of(found.key()))));
+        saveAll(policies, replaced, draft);
     }
 
     /** Each copy takes three round trips, so copying one value after another would outlast the deadline. */
-    private void saveAll(Policies policies, Map<TransactionPart, Found> replaced) {
+    private void saveAll(Policies policies, Map<TransactionPart, Found> replaced, Review.Draft draft) {
         int largest = replaced.values().stream().mapToInt(Found::bytes).max().orElse(0);
         int concurrency = Math.max(1,
                 Math.min(MAX_COPIED_BYTES / (largest + 1), maxInFlight / SHARE_OF_IN_FLIGHT));
@@ -189,7 +190,8 @@ public final class TransactionReview implements AutoCloseable {
                 .gather(Gatherers.mapConcurrent(concurrency, each -> {
                     Key key = each.getValue().key();
                     try {
-                        history.save(Objects.requireNonNull(policies.of(key)), detached, key);
+                        history.save(Objects.requireNonNull(policies.of(key)), detached, key,
+                                Objects.requireNonNull(draft.locked().get(key)).history());
                     } catch (Problem problem) { // throwing it would interrupt the other copies
                         failure.compareAndSet(null, each.getKey().blame(problem));
                     }
@@ -219,15 +221,26 @@ public final class TransactionReview implements AutoCloseable {
         return step instanceof Step.Put || step instanceof Step.Delete;
     }
 
-    /** Keeps the histories within their sizes, after the transaction has committed. */
+    /** Records the deletions and keeps the histories within their sizes, after the transaction has committed. */
     public void committed(TransactionOutcome.Committed outcome) {
         close();
+        Map<Key, Version> deletions = new HashMap<>();
         for (TransactionOutcome.Result result : outcome.results()) {
-            if (result instanceof TransactionOutcome.Result.Got(var key, var value)) {
-                enforcer.wasRead(key, value);
+            switch (result) {
+                case TransactionOutcome.Result.Got(var key, var value) -> enforcer.wasRead(key, value);
+                case TransactionOutcome.Result.Deleted(var key, var applied) -> deletions.put(key, applied.version());
+                case TransactionOutcome.Result.Stored(var key, _) -> deletions.remove(key);
             }
         }
-        histories.forEach(history.limit()::enforce);
+        List<DeletionRecord> records = new ArrayList<>();
+        archived.forEach((found, policy) -> {
+            Version deletion = deletions.get(found.key());
+            if (deletion != null && !outcome.isReplay()) {
+                records.add(history.recordDeletion(policy, found.key(), found.version(), deletion));
+            }
+        });
+        DeletionRecord.await(records);
+        archived.values().stream().distinct().forEach(history.limit()::enforce);
     }
 
     @Override

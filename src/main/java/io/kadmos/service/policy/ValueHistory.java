@@ -19,10 +19,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.ArchivingWrite;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.NotApplied;
@@ -60,25 +61,31 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         if (earlier != null) {
             return earlier;
         }
-        return replace(policy, write.requester(), write.key(), write.options().conditions(),
-                conditions -> store.write(write.with(conditions)), !(write.change() instanceof ClientWrite.Upload));
+        return run(new Steps(policy, write.requester(), write.key(), conditions -> store.write(write.with(conditions)),
+                write.change() instanceof ClientWrite.Delete), write.options().conditions(),
+                !(write.change() instanceof ClientWrite.Upload));
     }
 
     /**
-     * Archives the value of a key, and then runs a write on the condition that the key is unchanged.
+     * Archives the value of a key, and then runs a write on the condition that the key is unchanged. The write
+     * must store a value.
      *
      * @param isRepeatable whether the write can run again, after another one has come between
      */
-    WriteOutcome replace(Policy policy, Requester requester, Key key, Conditions conditions, ConditionalWrite write,
-            boolean isRepeatable) throws IOException {
+    WriteOutcome replace(Policy policy, Requester requester, Key key, ConditionalWrite write, boolean isRepeatable)
+            throws IOException {
+        return run(new Steps(policy, requester, key, write, false), Conditions.NONE, isRepeatable);
+    }
+
+    private WriteOutcome run(Steps steps, Conditions conditions, boolean isRepeatable) throws IOException {
         List<WriteOutcome> outcome = new ArrayList<>(1);
-        try (Steps steps = new Steps(policy, requester, key, write)) {
+        try (steps) {
             new ArchivingWrite(steps, conditions, outcome::add).start(isRepeatable ? MAX_ATTEMPTS : 1);
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         }
         if (outcome.getFirst() instanceof Written) {
-            limit.enforce(policy);
+            limit.enforce(steps.policy);
         }
         return outcome.getFirst();
     }
@@ -107,11 +114,12 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
      *
      * @throws Problem if that fails
      */
-    void save(Policy policy, Requester requester, Key key) {
+    void save(Policy policy, Requester requester, Key key, WriteHistory writes) {
         try (Steps steps = new Steps(policy, requester, key, _ -> {
             throw new IllegalStateException("the transaction writes the key");
-        });
+        }, false);
                 var found = store.readLocked(requester, key)) {
+            steps.writes = writes;
             found.get().ifPresent(value -> steps.archive(value, outcome -> {
                 if (!(outcome instanceof Written)) {
                     throw Outcomes.notApplied(
@@ -119,6 +127,14 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
                 }
             }));
         }
+    }
+
+    /** Starts to record that a write has deleted the value of a key. */
+    DeletionRecord recordDeletion(Policy policy, Key key, Version deleted, Version deletion) {
+        String folder = folder(policy, key);
+        return DeletionRecord.start(store, Objects.requireNonNull(policy.history()), folder,
+                new KeyWrite(deletion, KeyWrite.linkTo(deleted), true),
+                keyOf(policy, folder).isPresent() ? "" : key.text());
     }
 
     /** Fails only if the history prefix itself leaves no space for a hash. */
@@ -162,30 +178,36 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
     private final class Steps implements ArchivingWrite.Steps, AutoCloseable {
 
+        private final Policy policy;
         private final String folder;
-        private final Duration keep;
         private final Requester requester;
         private final Key key;
         private final ConditionalWrite write;
+        private final boolean isDelete;
         private Reserved<Optional<Read.Value>> found = new Reserved<>(Optional.empty(), () -> {});
+        private WriteHistory writes = WriteHistory.beginningIn(0);
 
-        Steps(Policy policy, Requester requester, Key key, ConditionalWrite write) {
+        Steps(Policy policy, Requester requester, Key key, ConditionalWrite write, boolean isDelete) {
+            this.policy = policy;
             this.requester = requester;
             this.key = key;
             this.folder = folder(policy, key);
-            this.keep = Objects.requireNonNull(policy.history()).keep();
             this.write = write;
+            this.isDelete = isDelete;
         }
 
         @Override
         public void read(Consumer<ReadOutcome> done) {
-            found = store.read(requester, key, Consistency.LINEARIZABLE);
+            Reserved<KeyOperations.Traced> read = store.readTraced(requester, key);
+            found = new Reserved<>(read.get().value(), read::close);
+            writes = read.get().history();
             done.accept(new Read(found.get()));
         }
 
         @Override
         public void archive(Read.Value value, Consumer<WriteOutcome> done) {
             requireShortKey(folder, key);
+            Duration keep = Objects.requireNonNull(policy.history()).keep();
             WriteOutcome outcome = write.restores(value) ? WriteOnce.unchanged(value) : copy(value, keep);
             done.accept(outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? copy(value, null) : outcome);
         }
@@ -197,7 +219,7 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
          */
         private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
             Representation of = Representation.of(value.body());
-            String type = of.marks().asPlain().stored();
+            String type = of.marks().asPlain().after(KeyWrite.linkBefore(value.version(), writes)).stored();
             try (InputStream bytes = large.open(requester, value.body())) {
                 return store.write(new ClientWrite(requester, Key.of(folder + name(value.version())),
                         ClientWrite.Kind.PUT,
@@ -218,11 +240,16 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
 
         @Override
         public void write(Conditions conditions, Consumer<WriteOutcome> done) {
-            // A new version without a copy would leave a gap in the history, in which the key seems absent.
             Optional<Written> unchanged = found.get().filter(write::restores).map(WriteOnce::unchanged);
+            Optional<Version> deleted = found.get().filter(value -> isDelete && !Marks.isLock(value.body()))
+                    .map(Read.Value::version);
             close();
             try {
-                done.accept(unchanged.isPresent() ? unchanged.get() : write.apply(conditions));
+                WriteOutcome outcome = unchanged.isPresent() ? unchanged.get() : write.apply(conditions);
+                if (deleted.isPresent() && outcome instanceof Written(var applied, _, _) && !applied.isReplay()) {
+                    DeletionRecord.await(List.of(recordDeletion(policy, key, deleted.get(), applied.version())));
+                }
+                done.accept(outcome);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -15,7 +15,7 @@ final class MarksTest {
     private static final String LEASE = "0123456789abcdef";
     private static final List<String> PARTS = List.of("", " ", ";", "; ", ";x=1", ";kadmos-mtime=5",
             ";kadmos-mtime=-007", ";kadmos-mtime=", ";kadmos-cache=1", ";kadmos-lock=1", ";kadmos-lease=" + LEASE,
-            ";kadmos-lease=1");
+            ";kadmos-lease=1", ";kadmos-prev=none");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -48,9 +48,20 @@ final class MarksTest {
     void neitherAClientNorACopyStoresARole() {
         for (String stored : sequences()) {
             String sent = Marks.removeAll(stored);
-            assertThat(Marks.parse(sent)).isEqualTo(new Marks(sent, null, new Marks.Plain()));
+            assertThat(Marks.parse(sent)).isEqualTo(new Marks(sent, null, null, new Marks.Plain()));
             assertThat(Marks.parse(Marks.parse(stored).asPlain().stored()).role()).isEqualTo(new Marks.Plain());
         }
+    }
+
+    @Test
+    void aLinkIsInvisibleIsLeftOutWithoutSpaceAndIsNotCopied() {
+        Marks linked = Marks.parse(Marks.parse("a/b;kadmos-mtime=5").after(LEASE).stored());
+
+        assertThat(linked.previous()).isEqualTo(LEASE);
+        assertThat(linked.visible()).isEqualTo("a/b");
+        assertThat(linked.asPlain().stored()).isEqualTo("a/b;kadmos-mtime=5");
+        assertThat(Marks.parse("a/" + "b".repeat(96)).after(LEASE).previous()).isEqualTo(LEASE);
+        assertThat(Marks.parse("a/" + "b".repeat(97)).after(LEASE).previous()).isNull();
     }
 
     @Test

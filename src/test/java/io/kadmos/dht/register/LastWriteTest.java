@@ -12,7 +12,7 @@ final class LastWriteTest {
     @ParameterizedTest
     @CsvSource({"4, false, true", "5, false, true", "6, true, true", "6, false, false"})
     void trustsAnEmptyHistoryOnlyIfNoTombstoneCanHaveBeenDropped(int chainEpoch, boolean isRecent, boolean expected) {
-        LastWrite read = LastWrite.in(WriteHistory.beginningIn(4), 5, () -> isRecent);
+        LastWrite read = new LastWrite(WriteHistory.beginningIn(4), 5, () -> isRecent);
 
         assertThat(read.isStillLastIn(WriteHistory.beginningIn(chainEpoch))).isEqualTo(expected);
     }

@@ -3,6 +3,7 @@ package io.kadmos.dht.register.transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -148,7 +149,8 @@ final class LockedKeys {
     /** The list that the comparisons select. */
     Review.Draft draft() {
         boolean isThen = failedComparisons().isEmpty();
-        return new Review.Draft(isThen, isThen ? transaction.then() : transaction.otherwise(), Map.copyOf(values));
+        return new Review.Draft(isThen, isThen ? transaction.then() : transaction.otherwise(), Map.copyOf(values),
+                Collections.unmodifiableMap(headers));
     }
 
     /** Runs the steps that the review has approved, with the version and the time of the commit. */

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Refused;
 
@@ -26,8 +27,10 @@ public interface Review {
      * The list that the comparisons have selected.
      *
      * @param values those of the transaction's keys that have a value
+     * @param locked the records of the locked keys
      */
-    record Draft(boolean isThen, List<Transaction.Step> steps, Map<Key, Found> values) {}
+    record Draft(boolean isThen, List<Transaction.Step> steps, Map<Key, Found> values,
+            Map<Key, RecordHeader> locked) {}
 
     /** The result of a review. */
     sealed interface Verdict {}
