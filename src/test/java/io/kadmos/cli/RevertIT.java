@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +98,7 @@ final class RevertIT {
                         Instant.parse(copy.text("replacedAt"))))
                 .map(copy -> copy.text("originalKey")).containsExactly("kept/listed/a", "kept/listed/a/b");
         assertThat(node.run("history", "kept/listed/a").succeeded()).contains("REPLACED").hasLineCount(2);
-        assertThat(node.run("history", "kept/").succeeded()).contains("REPLACED", "kept/listed/a/b");
+        assertThat(node.run("history", "kept/").succeeded()).contains("REVERT TO", "kept/listed/a/b");
     }
 
     @Test
@@ -112,100 +113,10 @@ final class RevertIT {
     }
 
     @Test
-    void namesAndKeepsAKeyWhoseOlderCopiesMayBeTrimmed() throws InterruptedException {
-        List.of("busy", "quiet").forEach(name -> node.put("trimmed/" + name, "1"));
-        Instant before = moment();
-        List.of("busy", "busy", "quiet").forEach(name -> node.put("trimmed/" + name, "2"));
-        node.delete(node.list("trimmed-archive/busy/").getFirst().text("key"));
-
-        Invocation revert = revert("trimmed/", before);
-
-        assertFails(revert, 4, "trimmed/busy", "max-size");
-        assertThat(revert.out()).isEqualTo("unknown busy\nchanged quiet\n");
-        assertThat(node.values("trimmed/")).isEqualTo(Map.of("busy", "2", "quiet", "1"));
-    }
-
-    @Test
     void removesNoKeyOfAPrefixThatIsYoungerThanTheTime() {
         node.put("kept/young/a", "1");
         assertFails(revert("kept/young/", "1h"), 4, "kept/young/a");
         assertThat(node.values("kept/young/")).containsKey("a");
-    }
-
-    @Test
-    void removesNoKeyAfterARestoreAndStillUsesTheRestoredCopies() throws InterruptedException {
-        List.of("same", "changed").forEach(name -> node.put("kept/restored/" + name, "1"));
-        Instant first = moment();
-        node.put("kept/restored/changed", "2");
-        Instant second = moment();
-        node.run("backup", directory.resolve("backup.gz")).succeeded();
-        node.put("kept/restored/witness", "1");
-        Instant third = moment();
-        Thread.sleep(1_500); // a copy that is restored within a second counts as an original
-        node.run("restore", directory.resolve("backup.gz"), "--yes").succeeded();
-
-        node.put("kept/restored/later", "1");
-
-        for (Instant time : List.of(third, second)) {
-            assertFails(node.run("revert", "--prefix=kept/restored/", "--to", time, "--yes", "--delete"), 4, "later");
-            assertThat(node.values("kept/restored/")).containsEntry("later", "1").containsEntry("changed", "2");
-        }
-        assertFails(revert("kept/restored/", first), 4, "later");
-        assertThat(node.values("kept/restored/")).containsEntry("same", "1").containsEntry("changed", "1");
-    }
-
-    @Test
-    void keepsAKeyThatARestoreHasFoundUnchanged() throws InterruptedException {
-        node.put("kept/equal/same", "1");
-        node.run("backup", directory.resolve("equal.gz"), "--prefix=kept/equal/").succeeded();
-        node.put("kept/equal/witness", "1");
-        Instant before = moment();
-        node.run("restore", directory.resolve("equal.gz"), "--yes").succeeded();
-
-        node.run("revert", "--prefix=kept/equal/", "--to", before, "--yes", "--delete").succeeded();
-
-        assertThat(node.values("kept/equal/")).containsOnlyKeys("same", "witness");
-    }
-
-    /** Such a copy looks like a restored one, whose value may have been deleted much earlier. */
-    @Test
-    void namesADeletedKeyWhoseCopyStemsFromAShorterKeep() throws InterruptedException {
-        String policy = "policies: [{prefix: raised/, history: {prefix: raised-archive/, keep: %s}}]";
-        try (SyncFixture own = new SyncFixture()) {
-            assertThat(own.send("PUT", "/cluster/policies?prune", policy.formatted("30m"))).isEqualTo(200);
-            List.of("deleted", "stays").forEach(name -> own.put("raised/" + name, "1"));
-            Instant before = moment();
-            own.delete("raised/deleted");
-            assertThat(own.send("PUT", "/cluster/policies?prune", policy.formatted("1d"))).isEqualTo(200);
-
-            Invocation revert = own.run("revert", "--prefix=raised/", "--to", before, "--yes");
-
-            assertFails(revert, 4, "raised/deleted", "keep");
-            assertThat(revert.out()).isEqualTo("unknown deleted\n");
-        }
-    }
-
-    /** The copy of the deleted key looks as if its value had been current until the restore. */
-    @Test
-    void putsNoDeletedKeyBackWhoseRestoredCopyLooksLikeAnOriginal() throws InterruptedException {
-        String policy = "policies: [{prefix: app/, history: {prefix: app-archive/, keep: %s}}]";
-        try (SyncFixture own = new SyncFixture()) {
-            assertThat(own.send("PUT", "/cluster/policies?prune", policy.formatted("2d"))).isEqualTo(200);
-            List.of("deleted", "changed").forEach(name -> own.put("app/" + name, "1"));
-            own.delete("app/deleted");
-            Instant before = moment();
-            assertThat(own.send("PUT", "/cluster/policies?prune", policy.formatted("1d"))).isEqualTo(200);
-            own.put("app/changed", "2");
-            own.run("backup", directory.resolve("backup.gz")).succeeded();
-            own.list("app-archive/").forEach(copy -> own.delete(copy.text("key")));
-            Thread.sleep(1_500); // a copy that is restored within a second counts as an original
-            own.run("restore", directory.resolve("backup.gz"), "--yes").succeeded();
-
-            Invocation revert = own.run("revert", "--prefix=app/", "--to", before, "--yes");
-
-            assertThat(own.values("app/")).isEqualTo(Map.of("changed", "1"));
-            assertFails(revert, 4, "app/deleted", "restored");
-        }
     }
 
     /** The copies of the long key are outside the folder of the prefix, so the key looks newly created. */
@@ -225,15 +136,102 @@ final class RevertIT {
     }
 
     @Test
-    void revertsALongKeyAndNamesADeletedOne() throws InterruptedException {
+    void revertsLongKeysWhoseCopiesHaveAHashInTheirNames() throws InterruptedException {
         String name = "n".repeat(490);
         List.of("1", "2").forEach(end -> node.put("kept/long/" + name + end, "old"));
         Instant before = moment();
         node.put("kept/long/" + name + "1", "new");
         node.delete("kept/long/" + name + "2");
 
-        assertFails(revert("kept/long/", before), 4, "only the start");
-        assertThat(node.values("kept/long/")).isEqualTo(Map.of(name + "1", "old"));
+        revert("kept/long/", before).succeeded();
+        assertThat(node.values("kept/long/")).isEqualTo(Map.of(name + "1", "old", name + "2", "old"));
+    }
+
+    @Test
+    void keepsATransactionWholeAtEachTimeThatTheHistoryPrints() {
+        List<String> keys = IntStream.range(0, 120).mapToObj(i -> "kept/whole/" + i).toList();
+        transact(keys.stream().map(key -> new Json().put("put", key).put("text", "1")).toList());
+        transact(keys.stream().map(key -> new Json().put("delete", key)).toList());
+        List<String> times = node.run("history", "kept/whole/", "--json").succeeded().lines()
+                .map(line -> Json.parse(line).orElseThrow().text("replacedAt")).sorted().toList();
+
+        revert("kept/whole/", times.getLast()).succeeded();
+
+        assertThat(node.values("kept/whole/")).hasSize(120);
+        assertThat(times).hasSize(120).containsOnly(times.getLast());
+    }
+
+    private static void transact(List<Json> operations) {
+        assertThat(node.send("POST", "/txn", new Json().put("then", operations).toString())).isEqualTo(200);
+    }
+
+    @Test
+    void showsTheChangesOfAPrefixAsALogWhoseTimesUndoThem() {
+        List.of("a", "b").forEach(name -> node.put("kept/log/" + name, "1"));
+        transact(List.of(new Json().put("put", "kept/log/c").put("text", "2"), new Json().put("delete", "kept/log/b"),
+                new Json().put("put", "kept/log/a").put("text", "2")));
+
+        List<String[]> rows = node.run("history", "kept/log/").succeeded().lines().skip(1).map(row -> row.split(" +"))
+                .toList();
+
+        assertThat(rows).map(row -> row[1] + " " + row[2]).containsExactly("changed kept/log/a", "removed kept/log/b",
+                "added kept/log/c", "added kept/log/b", "added kept/log/a");
+        assertThat(rows.subList(0, 3)).map(row -> row[0]).containsOnly(rows.getFirst()[0]);
+        revert("kept/log/", rows.getFirst()[0]).succeeded();
+        assertThat(node.values("kept/log/")).isEqualTo(Map.of("a", "1", "b", "1"));
+        revert("kept/log/", rows.get(3)[0]).succeeded();
+        assertThat(node.values("kept/log/")).isEqualTo(Map.of("a", "1"));
+        node.run("revert", "kept/log/b", rows.get(1)[3]).succeeded();
+    }
+
+    @Test
+    void undoesTheReturnOfALargeValue() throws InterruptedException {
+        node.put("kept/large/a", "x".repeat(1_200_000));
+        Instant before = moment();
+        node.delete("kept/large/a");
+        String report = revert("kept/large/", before).err().strip();
+
+        revert("kept/large/", report.substring(report.lastIndexOf(' ') + 1)).succeeded();
+
+        assertThat(node.list("kept/large/")).isEmpty();
+    }
+
+    @Test
+    void leavesOutTheKeyThatIsNamedLikeThePrefix() throws InterruptedException {
+        List.of("app", "app/port").forEach(name -> node.put("kept/" + name, "1"));
+        Instant before = moment();
+        List.of("app", "app/port").forEach(name -> node.put("kept/" + name, "2"));
+
+        assertThat(node.run("history", "kept/app/", "--json").succeeded()).hasLineCount(1);
+        revert("kept/app/", before).succeeded();
+
+        assertThat(node.values("kept/app")).isEqualTo(Map.of("", "2", "/port", "1"));
+    }
+
+    @Test
+    void showsProgramsOnlyCopiesWithTheirOwnContentType() {
+        node.put("kept/plain/a", "1", "Content-Type: a/b");
+        node.delete("kept/plain/a");
+
+        Json copy = node.list("archive/plain/").getFirst();
+        assertThat(node.list("archive/plain/")).hasSize(1);
+        List.of("", "&consistency=snapshot").forEach(kind -> assertThat(
+                node.get("/kv/?prefix=archive/plain/" + kind).body()).doesNotContain("deleted", "kadmos-"));
+        assertThat(node.get("/kv/" + copy.text("key")).headers().firstValue("Content-Type")).hasValue("a/b");
+        assertThat(node.get("/kv/?history=archive/plain/").body()).contains("/deleted-", "\"previous\":\"none\"");
+        assertThat(node.get("/kv/?writes=kept/plain/a").body()).contains("\"deleted\":true");
+        node.run("revert", "kept/plain/a", copy.text("key").replaceFirst(".*-", "")).succeeded();
+        assertThat(node.get("/cluster/export?prefix=kept/plain/").body()).contains("\"a/b\"");
+    }
+
+    @Test
+    void revertsNoKeyThatIsALockNow() {
+        node.put("kept/locked", "1");
+        node.delete("kept/locked");
+        node.send("LOCK", "/kv/kept/locked?ttl=1h", "holder");
+        String version = node.run("history", "kept/locked", "--json").json().text("version");
+
+        assertFails(node.run("revert", "kept/locked", version), 4, "is a lock");
     }
 
     /** The model is a map for each moment. Names are files and folders in turn, and values often have equal sizes. */

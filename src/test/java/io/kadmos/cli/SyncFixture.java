@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -62,6 +63,10 @@ final class SyncFixture implements AutoCloseable {
                 Stream.concat(Stream.of(TokenFile.ADMIN), Stream.of(headers)).toArray(String[]::new)).statusCode();
     }
 
+    HttpResponse<String> get(String path) {
+        return node.get(path, TokenFile.ADMIN);
+    }
+
     void put(String key, String value, String... headers) {
         assertThat(send("PUT", "/kv/" + key, value, headers)).isIn(201, 204);
     }
@@ -83,11 +88,11 @@ final class SyncFixture implements AutoCloseable {
         return values;
     }
 
-    /** A time after all earlier writes, and so long before later ones that none counts as their replacement. */
+    /** A time after all earlier writes, and before all later ones. */
     static Instant moment() throws InterruptedException {
-        Thread.sleep(20);
+        Thread.sleep(2);
         Instant time = Instant.now();
-        Thread.sleep(280);
+        Thread.sleep(2);
         return time;
     }
 

@@ -68,7 +68,7 @@ public final class RunningGateway implements AutoCloseable {
 
     /** Starts a node whose context is changed before it creates any bean, and waits until it serves requests. */
     public static RunningGateway startWith(Consumer<GenericApplicationContext> change, String... settings) {
-        RunningGateway gateway = begin(context -> change.accept((GenericApplicationContext) context), settings);
+        RunningGateway gateway = beginWith(change, settings);
         gateway.awaitReady();
         return gateway;
     }
@@ -76,6 +76,11 @@ public final class RunningGateway implements AutoCloseable {
     /** Starts a node without waiting for readiness, which it may never reach. */
     public static RunningGateway begin(String... settings) {
         return begin(_ -> {}, settings);
+    }
+
+    /** Like {@link #begin(String...)}, with a change of the context. */
+    public static RunningGateway beginWith(Consumer<GenericApplicationContext> change, String... settings) {
+        return begin(context -> change.accept((GenericApplicationContext) context), settings);
     }
 
     /** Synchronized because every node initializes the process-wide logging system, which is not thread-safe. */

@@ -39,6 +39,7 @@ import io.kadmos.testing.FreePorts;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.ReleasedFiles;
+import io.kadmos.testing.ShiftedClock;
 
 /**
  * Tests that the data directory and the backup written by each release open without loss. The release was killed, and

@@ -1,7 +1,6 @@
 package io.kadmos.cli.sync;
 
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,17 +13,16 @@ import io.kadmos.format.Json;
  * @param folder the history's prefix for the copies of its key
  * @param entry the copy, as in a listing
  */
-record ArchivedCopy(String folder, String version, Instant writtenAt, Json entry) {
+record ArchivedCopy(String folder, String version, Json entry) {
 
     private static final Pattern KEY = Pattern
             .compile("(?s)(.*/)\\d{8}T\\d{6}\\.\\d{3}Z-([0-9a-f]{32})");
-    private static final int TIME_DIGITS = 12;
 
     /** Empty if the key is not named like a copy. */
     static Optional<ArchivedCopy> of(Json entry) {
         Matcher key = KEY.matcher(entry.text("key"));
         return key.matches()
-                ? Optional.of(new ArchivedCopy(key.group(1), key.group(2), timeOf(key.group(2)), entry))
+                ? Optional.of(new ArchivedCopy(key.group(1), key.group(2), entry))
                 : Optional.empty();
     }
 
@@ -32,13 +30,8 @@ record ArchivedCopy(String folder, String version, Instant writtenAt, Json entry
         return KEY.matcher(key).matches();
     }
 
-    /** A version begins with the milliseconds of its write. */
-    static Instant timeOf(String version) {
-        return Instant.ofEpochMilli(HexFormat.fromHexDigitsToLong(version, 0, TIME_DIGITS));
-    }
-
-    /** When the copy itself was written, by the write that replaced the value or by a restore. */
+    /** When the copy itself was written, by a write that was about to replace the value, or by a restore. */
     Instant copiedAt() {
-        return timeOf(entry.text("etag"));
+        return VersionTimes.of(entry.text("etag"));
     }
 }

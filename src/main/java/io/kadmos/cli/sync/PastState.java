@@ -1,147 +1,134 @@
 package io.kadmos.cli.sync;
 
-import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
+import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Sizes;
+import io.kadmos.cli.sync.KeyTimeline.Absent;
+import io.kadmos.cli.sync.KeyTimeline.Unknown;
+import io.kadmos.cli.sync.KeyTimeline.Value;
+import io.kadmos.cli.sync.RecordedHistory.Gap;
+import io.kadmos.cli.sync.SyncSide.Change;
 import io.kadmos.cli.sync.SyncSide.State;
+import io.kadmos.client.internal.Request;
 
 /**
- * Reconstructs a prefix at an earlier time from its current keys and its history. A key without a value for that time
- * was either absent, or its copy is lost. Where the history cannot tell, the key is untouchable.
+ * Reconstructs a prefix at an earlier time from its current keys and its history. Where the history proves neither a
+ * value nor the absence of one, the key is untouchable.
  */
 final class PastState {
 
-    /** A write follows its copy within this time. After a longer gap, the key was deleted and created again. */
-    private static final Duration MAX_WRITE_TIME = Duration.ofMillis(250);
-    /** The upload of a larger value follows the copy, and can take any time. */
-    private static final long MAX_QUICK_BYTES = 1 << 20;
+    /** The most that the name of a copy or of a deletion record adds to the folder of a key. */
+    private static final int NAME_BYTES = 54;
 
     private final HistoryFolder history;
+    private final RecordedHistory recorded;
     private final State present;
     private final Instant time;
+    private final List<Gap> gaps;
+    private final Instant timeOfPresent;
     private final State past = new State();
-    /** For each name, the last copy that was written up to the time, and the first value that was written later. */
-    private final Map<String, ArchivedCopy> before = new HashMap<>();
-    private final Map<String, Successor> after = new HashMap<>();
-    private final Map<String, String> namesOfHashedFolders = new HashMap<>();
-    private final Set<String> unknownNames = new TreeSet<>();
-    /** Whether something shows that this cluster already had the prefix at the time. */
-    private boolean reachesBack;
-    private boolean isRestoredSince;
-    private Instant lastWrite = Instant.EPOCH;
+    /** The names whose wanted copies a trim may delete. It spares the newest copy of a key. */
+    private final Set<String> trimmable = new HashSet<>();
 
-    private record Successor(Instant writtenAt, long bytes, boolean isCopy) {}
-
-    private PastState(HistoryFolder history, State present, Instant time) {
+    private PastState(HistoryFolder history, RecordedHistory recorded, State present, Instant time) {
         this.history = history;
+        this.recorded = recorded;
         this.present = present;
         this.time = time;
+        this.gaps = recorded.gaps().stream().filter(gap -> gap.until().isAfter(time)).toList();
+        Instant now = Instant.parse(recorded.status().orElseThrow(() -> new Failure("nothing was changed: to revert a"
+                + " prefix, the node must run 0.14.0 or later")).text("now"));
+        this.timeOfPresent = recorded.gaps().stream().map(Gap::until).reduce(
+                VersionTimes.later(now.truncatedTo(ChronoUnit.MILLIS).minusMillis(1), recorded.lastWrite()),
+                VersionTimes::later);
     }
 
     /** The present state must have been read first, so that the history has every value that it has replaced. */
     static PastState of(HistoryFolder history, State present, Instant time, Predicate<String> isExcluded) {
-        PastState state = new PastState(history, present, time);
-        history.forEach(copy -> state.addCopy(copy, isExcluded));
-        present.items().forEach(state::addCurrent);
-        Set<String> names = new TreeSet<>(state.before.keySet());
-        names.addAll(state.after.keySet());
-        names.stream().filter(name -> !state.past.items().containsKey(name)).forEach(state::decide);
+        String prefix = history.subject();
+        Map<String, String> versions = new HashMap<>();
+        present.items().forEach((name, item) -> versions.put(prefix + name, item.version()));
+        RecordedHistory recorded = RecordedHistory.read(history, versions, time);
+        PastState state = new PastState(history, recorded, present, time);
+        recorded.dropFolderMarkers(versions.keySet());
+        Map<String, KeyTimeline> timelines = recorded.timelines();
+        timelines.keySet().removeIf(key -> isExcluded.test(key.substring(prefix.length())));
+        present.items().forEach((name, item) -> {
+            if (VersionTimes.isDated(item.version()) && !VersionTimes.of(item.version()).isAfter(time)) {
+                state.past.items().put(name, item);
+                timelines.remove(prefix + name);
+            }
+        });
+        recorded.addLatestWrites(timelines.entrySet().stream()
+                .filter(each -> each.getValue().at(time) instanceof Unknown).map(Map.Entry::getKey).toList());
+        timelines.forEach(state::decide);
         return state;
+    }
+
+    private void decide(String key, KeyTimeline timeline) {
+        String name = key.substring(history.subject().length());
+        switch (timeline.at(time)) {
+            case Value(var copy) when PrefixSide.isFolderMarker(key, copy.entry().number("bytes")) -> {}
+            case Value _ when recorded.isShortened(key) -> doubt(name, "the history has only the start of the key");
+            case Value(var copy) when copy.entry().isTrue("corrupt") -> doubt(name, "its copy is corrupt");
+            case Value(var copy) -> {
+                past.items().put(name, new StoredItem(history.nodes(), copy.entry(), null, false));
+                if (!timeline.isNewestCopy(copy.version()) || history.startOfKey(copy.folder()).isPresent()) {
+                    trimmable.add(name);
+                }
+            }
+            case Absent() -> gaps.stream().filter(_ -> present.items().containsKey(name)).findFirst()
+                    .ifPresent(gap -> doubt(name, gap.cause()));
+            case Unknown(var reason) -> doubt(name, reason);
+        }
+    }
+
+    /** A lock has no copy, and stays as it is anyway. */
+    private void doubt(String name, String reason) {
+        if (!present.untouchable().containsKey(name)) {
+            past.untouchable().put(name, reason);
+        }
     }
 
     State state() {
         return past;
     }
 
-    /** A time at which the prefix had its present state, by the clocks of the cluster. */
+    /** The gaps of the history that end after the time. */
+    List<Gap> gaps() {
+        return gaps;
+    }
+
+    /** A time after every write that has been seen, and before every later one, by the clocks of the cluster. */
     Instant timeOfPresent() {
-        return lastWrite.plusMillis(1);
+        return timeOfPresent;
     }
 
-    private void noteWrite(Instant at) {
-        lastWrite = at.isAfter(lastWrite) ? at : lastWrite;
-    }
-
-    private void addCopy(ArchivedCopy copy, Predicate<String> isExcluded) {
-        boolean isRestored = history.isRestored(copy);
-        isRestoredSince |= isRestored && copy.copiedAt().isAfter(time);
-        reachesBack |= !(isRestored ? copy.copiedAt() : copy.writtenAt()).isAfter(time);
-        noteWrite(copy.copiedAt());
-        String name = nameOf(copy);
-        if (isExcluded.test(name)
-                || PrefixSide.isFolderMarker(history.subject() + name, copy.entry().number("bytes"))) {
-            return;
-        }
-        if (copy.writtenAt().isAfter(time)) {
-            after.putIfAbsent(name, new Successor(copy.writtenAt(), copy.entry().number("bytes"), true));
-        } else {
-            before.put(name, copy);
+    /**
+     * Checks changes that are written one after another.
+     *
+     * @throws Failure if their copies could start a trim that deletes the source of a later change
+     */
+    void requireSpaceFor(List<Change> changes) {
+        long needed = recorded.bytes() + changes.stream().mapToLong(this::growthBy).sum();
+        if (history.maxBytes() > 0 && needed > history.maxBytes()
+                && changes.stream().map(Change::name).anyMatch(trimmable::contains)) {
+            throw new Failure("nothing was changed, because the copies of the present values could push earlier values"
+                    + " out of the history before they are restored. Its max-size must be above " + Sizes.format(needed)
+                    + ", or the changes must fit into one transaction, without --no-atomic");
         }
     }
 
-    /** The node names the folder of a current key. A deleted key with a shortened folder stays unknown. */
-    private String nameOf(ArchivedCopy copy) {
-        String prefix = history.subject();
-        String name = history.keyOf(copy).substring(prefix.length());
-        return history.shortenedKeyOf(copy).map(start -> namesOfHashedFolders.computeIfAbsent(copy.folder(),
-                folder -> present.items().keySet().stream().filter(each -> (prefix + each).startsWith(start)
-                        && HistoryFolder.of(history.nodes(), prefix + each).folder().equals(folder)).findFirst()
-                        .orElseGet(() -> {
-                            unknownNames.add(name);
-                            return name;
-                        })))
-                .orElse(name);
-    }
-
-    private void addCurrent(String name, SyncItem item) {
-        Instant writtenAt = ArchivedCopy.timeOf(item.version());
-        noteWrite(writtenAt);
-        if (writtenAt.isAfter(time)) {
-            after.putIfAbsent(name, new Successor(writtenAt, item.bytes(), false));
-        } else {
-            reachesBack = true;
-            past.items().put(name, item);
-        }
-    }
-
-    private void decide(String name) {
-        ArchivedCopy copy = before.get(name);
-        Successor next = after.get(name);
-        if (copy != null && isRestoredSince && copy.copiedAt().isAfter(time) && history.hasUnclearOrigin(copy)) {
-            past.untouchable().put(name, "its copy may have been restored, so the time of its replacement is unknown");
-            return;
-        }
-        boolean wasCurrent = copy != null && (!history.replacedAt(copy).isBefore(time)
-                || (next != null && next.writtenAt().isBefore(history.replacedAt(copy).plus(MAX_WRITE_TIME))));
-        if (copy != null && wasCurrent && !unknownNames.contains(name)) {
-            past.items().put(name, new StoredItem(history.nodes(), copy.entry(), null, false));
-            return;
-        }
-        String doubt = wasCurrent ? "the history has only the start of this long key" : doubt(copy, next);
-        if (doubt != null) {
-            past.untouchable().put(name, doubt);
-        }
-    }
-
-    /** Why a key that seems to have been absent may have had a value; null if it was absent. */
-    private @Nullable String doubt(@Nullable ArchivedCopy copy, @Nullable Successor next) {
-        if (next == null) {
-            return copy != null && history.isRestored(copy) && copy.copiedAt().isAfter(time)
-                    ? "its last copy was restored or made under a shorter keep, so the time of its deletion is unknown"
-                    : null;
-        }
-        if (isRestoredSince || !reachesBack) {
-            return "the history does not reach back that far, or the prefix has been restored since";
-        }
-        if (copy == null) {
-            return next.isCopy() && history.isTrimmed() ? "max-size may have removed its older copies" : null;
-        }
-        return next.bytes() > MAX_QUICK_BYTES ? "it was either deleted, or being replaced by a large value" : null;
+    private long growthBy(Change change) {
+        int ofKey = Request.utf8(history.folder() + change.name()).length + NAME_BYTES + RecordedHistory.BYTES_PER_KEY;
+        return change.present() == null ? 0 : change.present().bytes() + (change.wanted() == null ? 2L : 1L) * ofKey;
     }
 }

@@ -59,6 +59,10 @@ final class PrefixSide implements SyncSide {
                                 && (response.status() == 304 || response.isAbsent() || response.successful() != null)));
     }
 
+    static boolean isLock(@Nullable String contentType) {
+        return contentType != null && contentType.endsWith(";kadmos-lock=1");
+    }
+
     static boolean isFolderMarker(String key, long bytes) {
         return key.endsWith("/") && bytes == 0;
     }
@@ -137,7 +141,7 @@ final class PrefixSide implements SyncSide {
             if (isExcluded.test(name) || isFolderMarker(key, entry.number("bytes"))) {
                 return;
             }
-            if (entry.text("contentType").endsWith(";kadmos-lock=1")) {
+            if (isLock(entry.text("contentType"))) {
                 state.untouchable().put(name, "a lock");
                 return;
             }

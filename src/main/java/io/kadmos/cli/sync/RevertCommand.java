@@ -77,20 +77,21 @@ public final class RevertCommand implements CliAction {
     private void revertKey(String name, String wanted, Terminal terminal) {
         Nodes nodes = options.connect(terminal);
         HistoryFolder history = HistoryFolder.of(nodes, name);
-        List<ArchivedCopy> copies = new ArrayList<>();
-        history.forEach(copies::add);
-        ArchivedCopy archived = copies.stream().filter(each -> history.keyOf(each).equals(name))
+        ArchivedCopy archived = history.copies().stream().filter(each -> history.keyOf(each.folder()).equals(name))
                 .filter(each -> each.version().equals(wanted.replace("\"", ""))
                         || ("/" + each.entry().text("key")).endsWith("/" + wanted))
                 .findFirst().orElseThrow(() -> new Failure(Failure.NOT_FOUND,
                         "the history of this key has no version " + wanted + "; see kadmos history"));
+        if (nodes.send(Request.ofKey("HEAD", name), response -> PrefixSide.isLock(response.header("Content-Type")))) {
+            throw new Failure(Failure.CONDITION_FAILED, name + " is a lock, which must be released first");
+        }
         Json result = nodes.send(Request.ofKey("COPY", archived.entry().text("key")).idempotent().slow()
                 .header("Destination", Request.ofKey("PUT", name).target()),
                 response -> new Json().put("key", name)
                         .put("etag", response.confirmedBy("Kadmos-Version").header("Kadmos-Version")));
         terminal.print(options.isJson
                 ? result.toString()
-                : "Reverted " + name + " to the value written at " + HistoryCommand.text(archived.writtenAt()));
+                : "Reverted " + name + " to the value written at " + VersionTimes.textOf(archived.version()));
     }
 
     /** The time as a function of the present. A bare number or a time without a zone would be ambiguous. */
@@ -123,45 +124,56 @@ public final class RevertCommand implements CliAction {
         requireKept(target, now, history.keep());
         PastState reconstruction = PastState.of(history, present, target, syncOptions.exclusion());
         State past = reconstruction.state();
+        if (target.isAfter(now) && target.isAfter(reconstruction.timeOfPresent())) { // a node's clock may be ahead
+            throw Failure.usage("--to must not be in the future; it is now " + VersionTimes.text(now));
+        }
+        reconstruction.gaps().forEach(gap -> terminal.warn(gap.warning()));
         if (present.items().isEmpty() && past.items().isEmpty() && past.untouchable().isEmpty()) {
             throw new Failure(Failure.NOT_FOUND, "nothing was changed: " + folder + " must have keys now or at "
-                    + HistoryCommand.text(target) + ", but has none");
+                    + VersionTimes.text(target) + ", but has none");
         }
         Synchronizer synchronizer = new Synchronizer(side, syncOptions, terminal, options.isJson);
         List<Change> changes = synchronizer.plan(past, present);
-        Map<String, List<String>> doubts = new TreeMap<>();
-        past.untouchable().forEach((name, doubt) -> {
-            synchronizer.print("unknown", name);
-            doubts.computeIfAbsent(doubt, _ -> new ArrayList<>()).add(folder + name);
-        });
-        doubts.forEach((doubt, names) -> terminal.warn("these keys stay as they are, because their past may be"
-                + " missing (" + doubt + "): " + Synchronizer.some(names)));
+        if (syncOptions.isInBatches && changes.size() > 1) { // otherwise all copies are read before the first write
+            reconstruction.requireSpaceFor(changes);
+        }
+        showUnknown(past, folder, synchronizer, terminal);
         synchronizer.show(changes, past, present);
         if (!changes.isEmpty() && !syncOptions.isDryRun) {
-            terminal.confirm("Revert " + folder + " to " + HistoryCommand.text(target) + "?", isConfirmed);
+            terminal.confirm("Revert " + folder + " to " + VersionTimes.text(target) + "?", isConfirmed);
             synchronizer.apply(changes);
             synchronizer.verify(past);
             boolean hasAdded = changes.stream().anyMatch(change -> change.present() == null);
             terminal.report("Reverted " + changes.size() + (changes.size() == 1 ? " key" : " keys")
                     + ". To undo that, revert" + (hasAdded ? " with --delete" : "") + " to "
-                    + HistoryCommand.text(reconstruction.timeOfPresent()));
+                    + VersionTimes.text(reconstruction.timeOfPresent()));
         }
-        if (!past.untouchable().isEmpty() && !syncOptions.isDryRun) {
+        if (!past.untouchable().isEmpty()) {
             throw new Failure(Failure.CONDITION_FAILED,
-                    "the past of " + past.untouchable().size() + " keys is unknown, so they were not reverted");
+                    "the past of " + past.untouchable().size() + " keys is unknown, so they are not reverted");
         }
+        if (reconstruction.gaps().stream().anyMatch(RecordedHistory.Gap::isCertain)) {
+            throw new Failure(Failure.CONDITION_FAILED,
+                    "keys of that time may be missing, because the history is incomplete");
+        }
+    }
+
+    private static void showUnknown(State past, String folder, Synchronizer synchronizer, Terminal terminal) {
+        Map<String, List<String>> doubts = new TreeMap<>();
+        past.untouchable().forEach((name, doubt) -> {
+            synchronizer.print("unknown", name);
+            doubts.computeIfAbsent(doubt, _ -> new ArrayList<>()).add(folder + name);
+        });
+        doubts.forEach((doubt, names) -> terminal.warn("these keys stay as they are, because their past is unknown ("
+                + doubt + "): " + Synchronizer.some(names)));
     }
 
     private static void requireKept(Instant target, Instant now, @Nullable Duration keep) {
         if (keep == null) {
-            throw new Failure("the response has no header Kadmos-History-Limits; the node must run 0.13.0 or later, and"
-                    + " a proxy must pass the header on");
-        }
-        if (target.isAfter(now)) {
-            throw Failure.usage("--to must not be in the future; it is now " + HistoryCommand.text(now));
+            throw new Failure("the response has no header Kadmos-History-Limits; a proxy must pass it on");
         }
         if (target.isBefore(now.minus(keep))) {
-            throw new Failure("nothing was changed: --to must not be before " + HistoryCommand.text(now.minus(keep))
+            throw new Failure("nothing was changed: --to must not be before " + VersionTimes.text(now.minus(keep))
                     + ", because older copies have expired (keep)");
         }
     }

@@ -127,7 +127,10 @@ final class StoredItem implements SyncItem {
                 .header("Range", range == null ? null : "bytes=" + range), response -> {
                     if (response.isAbsent() || response.status() == 412
                             || !etag.equals(response.confirmedBy("Kadmos-Version").header("Kadmos-Version"))) {
-                        throw Synchronizer.interference(key);
+                        throw response.isAbsent() && ArchivedCopy.isNamedLikeCopy(key)
+                                ? new Failure(Failure.CONDITION_FAILED, "the copy " + key + " has left its history"
+                                        + " meanwhile, because of keep, max-size or a deletion")
+                                : Synchronizer.interference(key);
                     }
                     if (range != null && !("bytes " + range + "/" + bytes).equals(response.header("Content-Range"))) {
                         throw changedByProxy(response.url());

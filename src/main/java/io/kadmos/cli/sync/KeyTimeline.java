@@ -1,0 +1,144 @@
+package io.kadmos.cli.sync;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SequencedCollection;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The known writes of one key (protocol.md P5). A write links to the version that it replaced or deleted, so two linked
+ * writes prove the value between their times, and a link to a write without a copy shows a gap. Not thread-safe.
+ */
+final class KeyTimeline {
+
+    /** The link of a write that created its key. */
+    static final String CREATED = "none";
+    /** The upper limit of {@code request-deadline}, within which a transaction commits after it has made a copy. */
+    private static final Duration MAX_DEADLINE = Duration.ofSeconds(60);
+    private static final int KEPT_ON_EACH_SIDE = 8;
+
+    private final NavigableMap<Instant, Write> writes = new TreeMap<>();
+    private final @Nullable Instant focus;
+    private String newestCopy = "";
+    private boolean hasUndatedWrite;
+
+    /**
+     * A write.
+     *
+     * @param version only its first half if the write is known only from a link
+     * @param previous empty if the link is unknown
+     */
+    record Write(String version, String previous, boolean isDeletion, @Nullable ArchivedCopy copy) {
+
+        Instant time() {
+            return VersionTimes.of(version);
+        }
+
+        boolean isCreation() {
+            return previous.equals(CREATED);
+        }
+
+        /** The time of the value that the write has replaced or deleted. */
+        Optional<Instant> replaced() {
+            return previous.isEmpty() || isCreation() ? Optional.empty() : Optional.of(VersionTimes.of(previous));
+        }
+
+        boolean isOnlyLinked() {
+            return version.length() == VersionTimes.DIGITS;
+        }
+
+        boolean isUndated() {
+            return !isOnlyLinked() && !VersionTimes.isDated(version);
+        }
+
+        private Write with(Write other) {
+            ArchivedCopy any = copy == null ? other.copy : copy;
+            return new Write(isOnlyLinked() ? other.version : version, previous.isEmpty() ? other.previous : previous,
+                    any == null && (isDeletion || other.isDeletion), any);
+        }
+    }
+
+    /** What a key held at some time. */
+    sealed interface Past {}
+
+    record Value(ArchivedCopy copy) implements Past {}
+
+    /** Also the result for a key that has left no trace. */
+    record Absent() implements Past {}
+
+    record Unknown(String reason) implements Past {}
+
+    /** With a focus, only the writes around that time are kept, so that a long history needs no more memory. */
+    KeyTimeline(@Nullable Instant focus) {
+        this.focus = focus;
+    }
+
+    void add(Write write) {
+        writes.merge(write.time(), write, Write::with);
+        write.replaced().ifPresent(time -> writes.merge(time, new Write(write.previous, "", false, null), Write::with));
+        hasUndatedWrite |= write.isUndated();
+        if (write.copy != null && write.version.compareTo(newestCopy) > 0) {
+            newestCopy = write.version;
+        }
+        while (focus != null && writes.size() > 2 * KEPT_ON_EACH_SIDE) {
+            writes.remove(
+                    writes.headMap(focus, true).size() > KEPT_ON_EACH_SIDE ? writes.firstKey() : writes.lastKey());
+        }
+    }
+
+    /** Oldest first. */
+    SequencedCollection<Write> writes() {
+        return writes.sequencedValues();
+    }
+
+    /** Whether no copy shows that the key was more than the marker of a folder. Markers often have no copies. */
+    boolean isOfFolderMarker(String key) {
+        return writes.values().stream()
+                .allMatch(write -> PrefixSide.isFolderMarker(key,
+                        write.copy == null ? 0 : write.copy.entry().number("bytes")));
+    }
+
+    boolean isNewestCopy(String version) {
+        return newestCopy.equals(version);
+    }
+
+    /** The state at a time before that of the current value. */
+    Past at(Instant time) {
+        List<Write> values = writes.tailMap(time, false).values().stream().filter(next -> !next.isUndated())
+                .flatMap(next -> next.replaced().stream()).filter(written -> !written.isAfter(time)).distinct()
+                .map(written -> writes.getOrDefault(written, new Write("", "", false, null))).toList();
+        if (values.size() == 1 && values.getFirst().copy != null && !values.getFirst().isUndated()) {
+            return new Value(values.getFirst().copy);
+        }
+        if (hasUndatedWrite) {
+            return new Unknown("the time of one of its writes is not recorded");
+        }
+        if (!values.isEmpty()) {
+            return new Unknown(values.size() == 1
+                    ? "the history has no copy of its value"
+                    : "the history has several values for that time");
+        }
+        Map.Entry<Instant, Write> last = writes.floorEntry(time);
+        if (last != null && !hasEndedBy(last.getValue(), time)) {
+            return new Unknown("the history lacks the write that followed one of its copies");
+        }
+        Map.Entry<Instant, Write> next = writes.higherEntry(time);
+        return next == null || next.getValue().isCreation()
+                ? new Absent()
+                : new Unknown("the history lacks its earlier values");
+    }
+
+    /** Without a recorded end, a value that is no longer current was ended by the write that last copied it. */
+    private boolean hasEndedBy(Write last, Instant time) {
+        return last.isDeletion
+                || writes.headMap(time, true).values().stream()
+                        .anyMatch(other -> other.replaced().filter(last.time()::equals).isPresent())
+                || (last.copy != null && VersionTimes.isDated(last.copy.entry().text("etag"))
+                        && last.copy.copiedAt().plus(MAX_DEADLINE).isBefore(time));
+    }
+}
