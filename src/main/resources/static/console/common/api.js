@@ -69,7 +69,7 @@ export function transfer(path, { file, more, onProgress, signal }) {
     request.responseType = 'blob';
     Object.entries(headers(more)).forEach(([name, value]) => request.setRequestHeader(name, value));
     (file ? request.upload : request).onprogress = event => onProgress(event.loaded, event.total);
-    request.onerror = request.onabort = () => reject(new Error('the connection was interrupted'));
+    request.onerror = request.onabort = () => reject(signal.reason ?? new Error('the connection was interrupted'));
     request.onload = () => {
       reportRejection(token, request.status);
       resolve(request.status < 300 ? request.response : succeeded(new Response(request.response, { status: request.status })));
@@ -118,7 +118,7 @@ export async function succeeded(response) {
     return response;
   }
   const problem = await response.json().catch(() => null); // a proxy may return its own error page
-  throw Object.assign(new Error(problem?.detail ?? `the request failed with the status ${response.status}`), { status: response.status });
+  throw Object.assign(new Error(problem?.detail ?? `the request failed with the status ${response.status}`), { status: response.status, isOfNode: Boolean(problem?.detail) });
 }
 
 /** The request path of a key. */

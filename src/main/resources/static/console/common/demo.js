@@ -1,8 +1,9 @@
 // The controls of the demo, which add, stop, start and drain nodes. An ordinary cluster has none.
 
-import { send, succeeded } from './api.js';
+import { succeeded } from './api.js';
 import { element, make, redraw } from './dom.js';
-import { advice, count, listed } from './words.js';
+import { count, listed } from './words.js';
+import { failureOfWrite, sendInTime } from './writes.js';
 
 /** The commands for each state of a node's process. */
 const COMMANDS = { starting: ['Stop'], running: ['Stop', 'Drain'], draining: ['Stop'], stopped: ['Start'], drained: ['Start'] };
@@ -78,10 +79,10 @@ export class DemoControls {
     }
     this.say('', progress, true);
     try {
-      this.demo = await (await succeeded(await send(path, { method: 'POST' }))).json();
+      this.demo = await (await succeeded(await sendInTime(path, { method: 'POST' }))).json();
       this.say('', result, false);
     } catch (problem) {
-      this.say('bad', advice(problem), false);
+      this.say('bad', failureOfWrite(problem), false);
       element('demo').scrollIntoView({ block: 'nearest' });
     }
   }

@@ -1,13 +1,13 @@
-// Opens, saves and deletes one key. Every change is conditional on the version that the user has seen.
+// Opens, saves, reverts and deletes one key. Every change is conditional on the version that the user has seen.
 
-import { idempotent } from '../common/api.js';
 import { confirmed } from '../common/confirm.js';
 import { element } from '../common/dom.js';
 import { formatJson } from '../common/json.js';
 import { advice, plain } from '../common/words.js';
-import { History } from './history.js';
+import { Unconfirmed, failureOfWrite } from '../common/writes.js';
+import { History, writtenAt } from './history.js';
 import { mayStore } from './json-check.js';
-import { absent, holderOf, isLock, read, release, remove, write } from './stored.js';
+import { absent, holderOf, isLock, read, release, remove, revert, write } from './stored.js';
 import { Transfer } from './transfer.js';
 import { ValueForm } from './value-form.js';
 
@@ -16,12 +16,14 @@ export class Editor {
   constructor(identity, onShown, onWritten, onReleased) {
     Object.assign(this, { identity, onShown, onWritten, onReleased });
     this.form = new ValueForm(identity);
-    this.history = new History(identity, key => this.open(key), () => this.refresh().then(onWritten));
+    this.history = new History(identity, (stored, entry) => this.open(entry.key, '', { stored, entry }), ({ key }) => this.open(key),
+      (stored, entry) => this.revert(stored, entry));
     this.downloads = new Transfer('download');
     /** Counts reads and writes, so that a late response never replaces a newer one. */
     this.turn = 0;
-    /** The last save or delete, unless its outcome is known. */
-    this.unconfirmed = null;
+    this.unconfirmed = new Unconfirmed();
+    /** The key from whose history the user has opened a value, and the entry of that value; or null. */
+    this.origin = null;
     element('editor').addEventListener('submit', event => {
       event.preventDefault();
       this.save(this.form.original.version);
@@ -39,10 +41,11 @@ export class Editor {
   }
 
   /** Shows a key, or the empty form for a new key if it is null. */
-  async open(key, prefix = '') {
+  async open(key, prefix = '', origin = null) {
     if (!await this.mayLeave()) {
       return;
     }
+    this.origin = origin;
     this.downloads.clear();
     if (key === null) {
       this.show(absent(null));
@@ -68,10 +71,14 @@ export class Editor {
 
   show(stored) {
     this.turn++;
-    this.unconfirmed = null;
+    this.unconfirmed.forget();
     this.form.fill(stored);
     this.form.say('', '');
-    this.history.show(this.key, stored?.history);
+    if (this.origin?.entry.key === this.key) {
+      this.history.showOrigin(this.origin.stored, this.origin.entry);
+    } else {
+      this.history.show(stored);
+    }
     this.onShown();
   }
 
@@ -86,7 +93,7 @@ export class Editor {
       if (turn !== this.turn || stored.version === this.form.original.version && !this.form.original.isUnread) {
         return;
       }
-      if (this.unconfirmed?.what === JSON.stringify([this.form.draft, this.form.original.version]) && stored.text === this.form.draft.text
+      if (this.unconfirmed.has([this.form.draft, this.form.original.version]) && stored.text === this.form.draft.text
         && stored.type === this.form.draft.type) {
         this.show(stored);
         this.form.say('good', 'Saved.');
@@ -114,9 +121,9 @@ export class Editor {
       return;
     }
     if (await mayStore(draft.type, draft.text)) {
-      const once = this.idempotencyOf(draft, version);
       const success = saved => draft.ttl === '' && saved.expiresAt ? 'Saved, with the default TTL of its prefix.' : 'Saved.';
-      await this.change(draft.key, () => write(draft, original, version, once), success, theirs => this.showConflict(theirs));
+      const request = () => this.unconfirmed.send([draft, version], once => write(draft, original, version, once));
+      await this.change(draft.key, request, success, theirs => this.showConflict(theirs));
     }
   }
 
@@ -128,14 +135,26 @@ export class Editor {
     const { original } = this.form;
     const consequence = original.history ? 'The value stays in the history of its prefix.' : 'This cannot be undone.';
     if (await confirmed(`Delete ${plain(original.key)}?`, consequence, 'Delete')) {
-      const once = this.idempotencyOf(null, original.version);
-      await this.change(original.key, () => remove(original, once), () => 'Deleted.', theirs => {
+      const request = () => this.unconfirmed.send([null, original.version], once => remove(original, once));
+      await this.change(original.key, request, () => 'Deleted.', theirs => {
         if (this.form.isChanged) {
           this.showConflict(theirs);
         } else {
           this.show(theirs);
         }
         this.form.say('bad', 'Nothing was deleted, because the key has changed since you opened it.');
+      });
+    }
+  }
+
+  /** Puts an earlier value back, if the key is still as the user has seen it. */
+  async revert(seen, entry) {
+    const consequence = `The key gets its value of ${writtenAt(entry)}. The present value joins the history.`;
+    if (await this.mayLeave() && await confirmed(`Revert ${plain(seen.key)}?`, consequence, 'Revert')) {
+      const request = () => this.unconfirmed.send([entry.key, seen.version], once => revert(seen, entry, once));
+      await this.change(seen.key, request, () => 'Reverted.', theirs => {
+        this.show(theirs);
+        this.form.say('bad', 'Nothing was reverted, because the key has changed since you opened it.');
       });
     }
   }
@@ -150,13 +169,6 @@ export class Editor {
       });
       this.onReleased(); // a waiter may be about to get the lock
     }
-  }
-
-  /** The header for a save, or for a delete if the draft is null. It stays the same while the outcome is unknown. */
-  idempotencyOf(draft, version) {
-    const what = JSON.stringify([draft, version]);
-    this.unconfirmed = this.unconfirmed?.what === what ? this.unconfirmed : { what, once: idempotent() };
-    return this.unconfirmed.once;
   }
 
   /** Sends a conditional request, and then shows the key as it is. After a failure the fields keep the draft. */
@@ -175,15 +187,11 @@ export class Editor {
         element('chosen').focus();
       } catch (problem) {
         const theirs = problem.status === 412 && await read(key).catch(() => null);
-        const isRefused = problem.status < 500;
-        if (isRefused) {
-          this.unconfirmed = null;
-        }
         this.form.say('', '');
         if (theirs) {
           onConflict(theirs);
         } else {
-          this.form.say('bad', advice(problem) + (problem.status ? '' : ' The change may have been applied. Repeat it to find out.'));
+          this.form.say('bad', failureOfWrite(problem));
         }
       }
     });

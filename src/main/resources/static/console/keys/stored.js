@@ -1,27 +1,16 @@
 // Reads and writes a value so that an edit changes nothing but what the user has typed.
 
-import { AS_STORED, idempotent, pathOf, readAtMost, send, succeeded } from '../common/api.js';
+import { AS_STORED, idempotent, pathOf, readAtMost, succeeded } from '../common/api.js';
+import { sendInTime } from '../common/writes.js';
 
 const MAX_LOADED_BYTES = 1024 ** 2;
 const MAX_RELEASE_ATTEMPTS = 10;
-const TIMEOUT_MS = 20000;
 /** How a history policy names the copy of a value. */
 const COPY_NAME = /\/\d{8}T\d{6}\.\d{3}Z-[0-9a-f]{32}$/;
 export const IN_HISTORY = 'is in a history';
 const BOM = '\ufeff';
 /** Control characters that indicate binary data. Tabs and line breaks are allowed. */
 const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
-
-/** Throws a TimeoutError unless the response begins in time. */
-async function sendInTime(path, options) {
-  const timeout = new AbortController();
-  const alarm = setTimeout(() => timeout.abort(new DOMException('the request timed out', 'TimeoutError')), TIMEOUT_MS);
-  try {
-    return await send(path, { ...options, signal: timeout.signal });
-  } finally {
-    clearTimeout(alarm);
-  }
-}
 
 /** The state of a key without a value. Its version is null. */
 export function absent(key, history = null) {
@@ -130,6 +119,14 @@ export async function write({ key, text, type, ttl }, original, version, once) {
     body: new Blob([encode(text, original)]),
     headers: { ...once, ...type && { 'Content-Type': type }, ...version ? { 'If-Match': version } : { 'If-None-Match': '*' } },
   }));
+}
+
+/** Puts an earlier value back. Throws an error with the status 412 unless the key is still as it was read. */
+export async function revert({ key, version }, entry, once) {
+  await succeeded(await sendInTime(pathOf(entry.key) + (version ? `?replaces=${version}` : ''), {
+    method: 'COPY',
+    headers: { ...once, Destination: pathOf(key), ...!version && { Overwrite: 'F' } },
+  }, 2 * entry.bytes));
 }
 
 /** Deletes a value. Throws an error with the status 412 if the key has another version by now. */

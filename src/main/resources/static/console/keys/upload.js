@@ -1,9 +1,10 @@
 // The dialog that uploads a file.
 
-import { AS_STORED, pathOf, send } from '../common/api.js';
+import { AS_STORED, pathOf } from '../common/api.js';
 import { confirmed } from '../common/confirm.js';
 import { element } from '../common/dom.js';
 import { advice, plain } from '../common/words.js';
+import { sendInTime } from '../common/writes.js';
 import { mayStoreFile } from './json-check.js';
 import { isLock } from './stored.js';
 import { Transfer } from './transfer.js';
@@ -31,9 +32,8 @@ export function wireUpload(openKey, prefix, onUploaded) {
     event.preventDefault();
     const key = element('upload-key').value;
     try {
-      if (await upload(uploads, key, element('upload-file').files[0])) {
-        onUploaded(key);
-      }
+      await upload(uploads, key, element('upload-file').files[0]);
+      onUploaded(key); // even a failed upload may have changed the key
     } catch (problem) {
       uploads.show('bad', advice(problem), false);
     }
@@ -44,10 +44,13 @@ export function wireUpload(openKey, prefix, onUploaded) {
 }
 
 async function upload(uploads, key, file) {
+  if (uploads.isUnconfirmed(key, file)) {
+    return uploads.upload(key, file, uploads.replaced);
+  }
   if (!await mayStoreFile(file)) {
     return false;
   }
-  const { ok, headers } = await send(pathOf(key) + AS_STORED, { method: 'HEAD' });
+  const { ok, headers } = await sendInTime(pathOf(key) + AS_STORED, { method: 'HEAD' });
   if (!ok) {
     return uploads.upload(key, file, null);
   }
