@@ -38,6 +38,11 @@ record DeletionRecord(Thread writer) {
         return key.startsWith(NAME, start - NAME.length()) && Version.parse(key.substring(start)).isPresent();
     }
 
+    /** What the names of all records of a key begin with. */
+    static String prefixIn(String folder) {
+        return folder + NAME.substring(1);
+    }
+
     /**
      * Starts to write a record.
      *
@@ -65,7 +70,7 @@ record DeletionRecord(Thread writer) {
         Body body = new Body(Marks.parse("text/plain").after(deletion.previous()).stored(),
                 Bytes.wrap(longKey.getBytes(StandardCharsets.UTF_8)));
         return new Results(Body.MAX_VALUE_BYTES).written(store.begin(new ClientWrite(Requester.NODE,
-                Key.of(folder + NAME.substring(1) + deletion.version().text()), ClientWrite.Kind.PUT,
+                Key.of(prefixIn(folder) + deletion.version().text()), ClientWrite.Kind.PUT,
                 WriteOptions.NONE.withTimeToLive(history.keep()), new ClientWrite.Put(body))).await(), true);
     }
 

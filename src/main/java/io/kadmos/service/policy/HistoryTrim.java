@@ -11,10 +11,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,8 @@ import io.kadmos.service.store.KeyOperations;
 /**
  * Shrinks a history once, to 90% of its size. Deleting the oldest copy of the largest key again and again would cut all
  * large keys down to one level, so the trim computes that level from one listing. The copy of each key's last earlier
- * value stays, and so does any key that is not named like a copy. Several nodes may trim at once. Not thread-safe;
+ * value stays. Deletion records count toward their key, and go with its copies, except the last one before the oldest
+ * remaining copy (protocol.md P5). Any other key stays. Several nodes may trim at once. Not thread-safe;
  * blocks.
  */
 final class HistoryTrim {
@@ -53,7 +55,7 @@ final class HistoryTrim {
     private static final int MAX_KEYS = 10_000;
     /** The copies of one key are cut at one of this many points. */
     private static final int CUTS = 1_024;
-    private static final Pattern COPY = Pattern.compile("(.*/)[0-9]{8}T[0-9]{6}\\.[0-9]{3}Z-[0-9a-f]{32}");
+    private static final Pattern COPY = Pattern.compile(".*/[0-9]{8}T[0-9]{6}\\.[0-9]{3}Z-[0-9a-f]{32}");
 
     private final KeyOperations store;
     private final Policy policy;
@@ -69,11 +71,38 @@ final class HistoryTrim {
         static final Result NONE = new Result(0, 0);
     }
 
-    /** The copies of one key. */
-    private record Copies(String folder, long bytes, long newestBytes) {
+    /** The copies and deletion records of one key, and the bytes of them that must stay. */
+    private record Copies(String folder, long bytes, long stayingBytes) {
 
         long freedAt(long level) {
-            return Math.max(0, bytes - Math.max(level, newestBytes));
+            return Math.max(0, bytes - Math.max(level, stayingBytes));
+        }
+    }
+
+    /** Adds up the folder of a key, whose copies are listed before its deletion records. */
+    private static final class Sum {
+
+        private final String folder;
+        private String newestCopy = "";
+        private long bytes;
+        private long stayingBytes;
+        private boolean hasEarlierRecord;
+
+        Sum(String folder) {
+            this.folder = folder;
+        }
+
+        void addCopy(Found copy) {
+            newestCopy = versionIn(copy.name());
+            bytes += size(copy);
+            stayingBytes = size(copy);
+        }
+
+        void addRecord(Found record) {
+            boolean isEarlier = versionIn(record.name()).compareTo(newestCopy) < 0;
+            bytes += size(record);
+            stayingBytes += isEarlier && hasEarlierRecord ? 0 : size(record); // all have the same size
+            hasEarlierRecord |= isEarlier;
         }
     }
 
@@ -114,7 +143,7 @@ final class HistoryTrim {
                     : new Shrunk(0, false);
             freed += shrunk.bytes;
             if (!shrunk.keepsTwo) {
-                largest.add(new Copies(each.folder, each.bytes - shrunk.bytes, each.newestBytes));
+                largest.add(new Copies(each.folder, each.bytes - shrunk.bytes, each.stayingBytes));
             }
         }
         return freed;
@@ -122,23 +151,31 @@ final class HistoryTrim {
 
     /** Keys arrive in order, so the copies of a key are complete when the listing has left their folder. */
     private void measure() {
-        Deque<Copies> open = new ArrayDeque<>();
+        Deque<Sum> open = new ArrayDeque<>();
         list(KeyRange.of(history.prefix(), "")).forEachOrdered(entry -> {
             keys++;
             totalBytes += size(entry);
             while (!open.isEmpty() && !entry.name().startsWith(open.peek().folder)) {
                 add(open.pop());
             }
-            Matcher copy = COPY.matcher(entry.name());
-            if (copy.matches()) {
-                long earlier = !open.isEmpty() && open.peek().folder.equals(copy.group(1)) ? open.pop().bytes : 0;
-                open.push(new Copies(copy.group(1), earlier + size(entry), size(entry)));
+            boolean isCopy = COPY.matcher(entry.name()).matches();
+            if (isCopy || DeletionRecord.isName(entry.name())) {
+                String folder = entry.name().substring(0, entry.name().lastIndexOf('/') + 1);
+                if (open.isEmpty() || !open.peek().folder.equals(folder)) {
+                    open.push(new Sum(folder));
+                }
+                if (isCopy) {
+                    open.element().addCopy(entry);
+                } else {
+                    open.element().addRecord(entry);
+                }
             }
         });
         open.forEach(this::add);
     }
 
-    private void add(Copies copies) {
+    private void add(Sum sum) {
+        Copies copies = new Copies(sum.folder, sum.bytes, sum.stayingBytes);
         deletableBytes += copies.freedAt(0);
         if (copies.freedAt(0) > 0 && largest.add(copies) && largest.size() > MAX_KEYS) {
             largest.remove();
@@ -168,8 +205,17 @@ final class HistoryTrim {
         long bytes = 0;
         Map.Entry<Long, String> newest = Map.entry(0L, "");
         Map.Entry<Long, String> previous = newest;
+        Iterator<Found> records = recordsIn(measured.folder).iterator();
+        Found record = records.hasNext() ? records.next() : null;
+        long recordBytes = record == null ? 0 : size(record);
+        boolean hasPassedRecord = false;
         for (Iterator<Found> copies = copiesIn(measured.folder).iterator(); copies.hasNext();) {
             Found copy = copies.next();
+            while (record != null && versionIn(record.name()).compareTo(versionIn(copy.name())) < 0) {
+                bytes += hasPassedRecord ? recordBytes : 0; // one of them stays
+                hasPassedRecord = true;
+                record = records.hasNext() ? records.next() : null;
+            }
             previous = newest;
             newest = Map.entry(bytes, copy.name());
             if (cuts.isEmpty() || bytes - cuts.lastKey() >= Math.max(measured.bytes, bytes) / CUTS) {
@@ -177,47 +223,57 @@ final class HistoryTrim {
             }
             bytes += size(copy);
         }
+        bytes += hasPassedRecord ? recordBytes : 0;
+        for (; record != null; record = records.hasNext() ? records.next() : null) {
+            bytes += recordBytes;
+        }
         Map.Entry<Long, String> wanted = Objects.requireNonNullElse(cuts.ceilingEntry(bytes - kept), newest);
         Map.Entry<Long, String> cut = wanted.equals(newest) && mayBeCurrent(measured.folder, newest.getValue())
                 ? previous
                 : wanted;
         deletableBytes -= wanted.getKey() - cut.getKey();
-        recordEndBefore(measured.folder, cut.getValue());
-        copiesIn(measured.folder).takeWhile(copy -> copy.name().compareTo(cut.getValue()) < 0)
-                .gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, this::delete)).forEach(outcome -> {
-                    if (outcome instanceof NotApplied(var reason)) {
-                        throw Outcomes.notApplied(reason);
-                    }
-                });
+        deleteBefore(measured.folder, cut.getValue());
         return new Shrunk(cut.getKey() + Math.max(0, measured.bytes - bytes), !cut.equals(wanted));
     }
 
     /**
-     * Ensures that the history still shows the deleted copies if the oldest remaining one created its key. The record
-     * of the deletion before it does that, but a crash may have prevented that record (protocol.md P5).
+     * Deletes what is older than a copy. If that copy created its key, only the record of the deletion before it shows
+     * that there were earlier values. A crash may have prevented that record, which is then written without a time.
      */
-    private void recordEndBefore(String folder, String oldestKept) {
-        String lastDeleted = "";
-        Version creation = null;
-        for (Iterator<Found> entries = list(KeyRange.of(folder, "/")).iterator(); entries.hasNext();) {
-            Found entry = entries.next();
-            String previous = Marks.parse(entry.contentType()).previous();
-            if (DeletionRecord.isName(entry.name())) { // the records come after the copies
-                lastDeleted = lastDeleted.equals(previous) ? "" : lastDeleted;
-            } else if (COPY.matcher(entry.name()).matches() && entry.name().compareTo(oldestKept) < 0) {
-                lastDeleted = KeyWrite.linkTo(versionOf(entry));
-            } else if (entry.name().equals(oldestKept) && KeyWrite.CREATED.equals(previous)) {
-                creation = versionOf(entry);
+    private void deleteBefore(String folder, String oldestKept) {
+        String version = versionIn(oldestKept);
+        Predicate<Found> isOlder = entry -> versionIn(entry.name()).compareTo(version) < 0;
+        Optional<Found> lastRecord = recordsIn(folder).takeWhile(isOlder).reduce((_, later) -> later);
+        List<Found> border = copiesIn(folder).takeWhile(copy -> copy.name().compareTo(oldestKept) <= 0)
+                .gather(Gatherers.windowSliding(2)).reduce((_, later) -> later).orElse(List.of());
+        if (border.size() == 2 && KeyWrite.CREATED.equals(linkOf(border.getLast()))) {
+            Version created = Version.parse(version).orElseThrow();
+            String deleted = KeyWrite.linkTo(Version.parse(versionIn(border.getFirst().name())).orElseThrow());
+            if (lastRecord.filter(record -> deleted.equals(linkOf(record))).isEmpty()) {
+                DeletionRecord.write(store, history, folder,
+                        new KeyWrite(Version.undated(created.hlc() - 1, created.writer()), deleted, true), "");
             }
         }
-        if (creation != null && !lastDeleted.isEmpty()) {
-            DeletionRecord.write(store, history, folder,
-                    new KeyWrite(Version.undated(creation.hlc() - 1, creation.writer()), lastDeleted, true), "");
-        }
+        deleteAll(copiesIn(folder).takeWhile(isOlder));
+        lastRecord.ifPresent(last -> deleteAll(recordsIn(folder).takeWhile(
+                record -> record.name().compareTo(last.name()) < 0)));
     }
 
-    private static Version versionOf(Found copy) {
-        return Version.parse(copy.name().substring(copy.name().lastIndexOf('-') + 1)).orElseThrow();
+    private void deleteAll(Stream<Found> entries) {
+        entries.gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, this::delete)).forEach(outcome -> {
+            if (outcome instanceof NotApplied(var reason)) {
+                throw Outcomes.notApplied(reason);
+            }
+        });
+    }
+
+    /** The version at the end of the name of a copy or a deletion record. */
+    private static String versionIn(String name) {
+        return name.substring(name.lastIndexOf('-') + 1);
+    }
+
+    private static @Nullable String linkOf(Found entry) {
+        return Marks.parse(entry.contentType()).previous();
     }
 
     /** A write that fails after it has stored its copy leaves a copy of the current value. */
@@ -240,6 +296,11 @@ final class HistoryTrim {
 
     private Stream<Found> copiesIn(String folder) {
         return list(KeyRange.of(folder, "/")).filter(entry -> COPY.matcher(entry.name()).matches());
+    }
+
+    private Stream<Found> recordsIn(String folder) {
+        return list(KeyRange.of(DeletionRecord.prefixIn(folder), "/"))
+                .filter(entry -> DeletionRecord.isName(entry.name()));
     }
 
     private Stream<Found> list(KeyRange range) {
