@@ -56,9 +56,11 @@ final class KeyTimeline {
             return !isOnlyLinked() && !VersionTimes.isDated(version);
         }
 
+        /** The later link wins, because those of a record are read last, and are never copied from another value. */
         private Write with(Write other) {
             ArchivedCopy any = copy == null ? other.copy : copy;
-            return new Write(isOnlyLinked() ? other.version : version, previous.isEmpty() ? other.previous : previous,
+            return new Write(isOnlyLinked() ? other.version : version,
+                    other.previous.isEmpty() ? previous : other.previous,
                     any == null && (isDeletion || other.isDeletion), any);
         }
     }
@@ -112,19 +114,20 @@ final class KeyTimeline {
         List<Write> values = writes.tailMap(time, false).values().stream().filter(next -> !next.isUndated())
                 .flatMap(next -> next.replaced().stream()).filter(written -> !written.isAfter(time)).distinct()
                 .map(written -> writes.getOrDefault(written, new Write("", "", false, null))).toList();
-        if (values.size() == 1 && values.getFirst().copy != null && !values.getFirst().isUndated()) {
+        Write last = Optional.ofNullable(writes.floorEntry(time)).map(Map.Entry::getValue).orElse(null);
+        // A link that skips a write stems from another cluster, or was copied with its value by 0.13.0.
+        boolean isUnique = values.size() == 1 && last != null
+                && (last.equals(values.getFirst()) || isReplacedBy(last, time));
+        if (isUnique && values.getFirst().copy != null && !values.getFirst().isUndated()) {
             return new Value(values.getFirst().copy);
         }
         if (hasUndatedWrite) {
             return new Unknown("the time of one of its writes is not recorded");
         }
         if (!values.isEmpty()) {
-            return new Unknown(values.size() == 1
-                    ? "the history has no copy of its value"
-                    : "the history has several values for that time");
+            return new Unknown(isUnique ? "the history has no copy of its value" : "its copies contradict each other");
         }
-        Map.Entry<Instant, Write> last = writes.floorEntry(time);
-        if (last != null && !hasEndedBy(last.getValue(), time)) {
+        if (last != null && !hasEndedBy(last, time)) {
             return new Unknown("the history lacks the write that followed one of its copies");
         }
         Map.Entry<Instant, Write> next = writes.higherEntry(time);
@@ -135,10 +138,13 @@ final class KeyTimeline {
 
     /** Without a recorded end, a value that is no longer current was ended by the write that last copied it. */
     private boolean hasEndedBy(Write last, Instant time) {
-        return last.isDeletion
-                || writes.headMap(time, true).values().stream()
-                        .anyMatch(other -> other.replaced().filter(last.time()::equals).isPresent())
+        return last.isDeletion || isReplacedBy(last, time)
                 || (last.copy != null && VersionTimes.isDated(last.copy.entry().text("etag"))
                         && last.copy.copiedAt().plus(MAX_DEADLINE).isBefore(time));
+    }
+
+    private boolean isReplacedBy(Write write, Instant time) {
+        return writes.headMap(time, true).values().stream()
+                .anyMatch(other -> other.replaced().filter(write.time()::equals).isPresent());
     }
 }

@@ -37,6 +37,8 @@ final class KeyTimelineTest {
             undated value                   | u10 + copy:19, 20 10 current                 | 15 | unknown
             undated replacement             | 10 + copy:19, u20 10 current                 | 15 | unknown
             dated after an undated value    | u1 + copy:9, 10 1 copy:19, 20 10 current     | 15 | 10
+            a link that skips a write       | 1 + copy:9, 10 1 copy:19, 20 1 copy:29       | 15 | unknown
+            a clock that was behind         | 10 + copy:11, 8 10 copy:19, 20 8 current     | 15 | 8
             two clusters                    | 10 + copy:19, 20 10 deletion, 30 12 current  | 15 | unknown
             """)
     void provesAStateOrReportsItAsUnknown(String name, String writes, int time, String expected) {
