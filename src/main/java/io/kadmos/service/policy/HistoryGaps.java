@@ -35,6 +35,7 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.format.Json;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Requester;
@@ -145,7 +146,8 @@ public final class HistoryGaps implements AutoCloseable {
                     next.add(known.get().keeping(Objects.requireNonNull(policy.history()).keep(), since));
                 }
             }
-            if (next.equals(stored) || tryWrite(Key.of(REGISTER),
+            // Even an empty register shows that a later history is not one of 0.13.0.
+            if ((found.isPresent() && next.equals(stored)) || tryWrite(Key.of(REGISTER),
                     new Json().put("periods", next.stream().map(HistoryPeriod::toJson).toList()).toString(),
                     Conditions.NONE.andUnchanged(found.map(Read.Value::version)))) {
                 return next;
@@ -191,12 +193,20 @@ public final class HistoryGaps implements AutoCloseable {
             this.policies = policies;
         }
 
+        /** Like {@link #record}, if a write has succeeded. Returns its outcome. */
+        public WriteOutcome recording(Key key, WriteOutcome outcome) {
+            if (outcome instanceof Written) {
+                record(key);
+            }
+            return outcome;
+        }
+
         /**
-         * Must precede the write of a key.
+         * Must follow the write of a key.
          *
-         * @throws Problem if the key must not be written yet
+         * @throws Problem if that write must be repeated, or reported as failed
          */
-        public void recordBefore(Key key) {
+        public void record(Key key) {
             Policy policy = policies.get().of(key);
             if (policy != null && policy.history() != null) {
                 recorded.computeIfAbsent(restoreOf(policy.history()), mark -> tryWrite(mark, "", Conditions.NONE));
