@@ -5,6 +5,8 @@ import static io.kadmos.cli.SyncFixture.moment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.register.Read;
+import io.kadmos.format.Json;
+import io.kadmos.http.RunningGateway;
 
 /** {@code kadmos revert --prefix} with a history that lacks something. Each test replaces the policies. */
 @Tag("long")
@@ -107,6 +117,73 @@ final class RevertGapsIT {
     }
 
     @Test
+    void theDeletionsOfABusyKeyPushOutNoCopyOfAQuietOne() throws InterruptedException {
+        keepHistory("busy/", "keep: 1d, max-size: 16kB");
+        node.put("busy/quiet", "good");
+        Instant before = moment();
+        List.of("bad", "worse").forEach(value -> node.put("busy/quiet", value));
+        for (int i = 0; i < 150; i++) {
+            node.put("busy/flag", "1");
+            node.delete("busy/flag");
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            node.put("busy/flag", "2");
+            return Json.parse(node.get("/kv/?history=old/busy/").body()).orElseThrow().list("keys", Json.class)
+                    .size() < 90;
+        });
+
+        assertFails(revert("busy/", before), 4, "busy/flag");
+        assertThat(node.values("busy/")).containsEntry("quiet", "good");
+    }
+
+    @Test
+    void aRestoreThatWritesNothingLeavesNoGap() throws InterruptedException {
+        keepHistory("refused/", "keep: 1d");
+        node.put("refused/large", "x".repeat(1_300_000));
+        Path backup = directory.resolve("backup.gz");
+        node.run("backup", backup, "--prefix=refused/").succeeded();
+        Instant before = moment();
+        node.put("refused/large", "other");
+
+        assertFails(node.run("restore", backup), 2, "--yes");
+        node.run("restore", backup, "--keep-existing").succeeded();
+
+        revert("refused/", before).succeeded();
+    }
+
+    @Test
+    void aHistoryThatAFileTurnsOnAtARestartIsNoOlderThanThat() throws IOException, InterruptedException {
+        Path backup = directory.resolve("backup.gz");
+        keepHistory("file/", "keep: 1d");
+        List.of("a", "a", "b").forEach(name -> node.put("file/" + name, "1"));
+        String copies = node.get("/cluster/export?prefix=old/file/").body();
+        node.run("backup", backup, "--prefix=file/").succeeded();
+        String[] onDisk = {"--kadmos.storage.engine=rocksdb", "--kadmos.node.data-dir=" + directory.resolve("data"),
+                "--kadmos.policies.file=" + Files.writeString(directory.resolve("policies.yaml"), "policies: []")};
+        Instant before;
+        try (RunningGateway first = RunningGateway.start(onDisk)) {
+            assertThat(first.send("POST", "/cluster/import", copies, "Content-Type: application/x-ndjson").statusCode())
+                    .isEqualTo(200);
+            run(first, "restore", backup.toString()).succeeded();
+            await().atMost(Duration.ofMinutes(1)).until(() -> first.bean(Node.class)
+                    .get(Key.of("\0h"), Consistency.LINEARIZABLE, Call.within(Duration.ofSeconds(9)))
+                    .join() instanceof Read(var register) && register.isPresent());
+            before = moment();
+            first.send("DELETE", "/kv/file/b", "");
+        }
+        Files.writeString(directory.resolve("policies.yaml"),
+                "policies: [{prefix: file/, history: {prefix: old/file/, keep: 1d}}]");
+
+        try (RunningGateway second = RunningGateway.start(onDisk)) {
+            assertFails(run(second, "revert", "--prefix=file/", "--to=" + before, "--yes"), 4, "was turned on");
+        }
+    }
+
+    private static Invocation run(RunningGateway gateway, String... arguments) {
+        return Invocation.of(Map.of("KADMOS_URL", "http://127.0.0.1:" + gateway.port("local.server.port")), arguments);
+    }
+
+    @Test
     void refusesARevertWhoseOwnCopiesCouldTrimTheValuesThatItRestores() throws InterruptedException {
         keepHistory("full/", "keep: 1d, max-size: 1200kB");
         List<String> keys = IntStream.range(0, 5).mapToObj(i -> "full/" + i).toList();
@@ -114,7 +191,7 @@ final class RevertGapsIT {
         Instant first = moment();
         List.of("2", "3").forEach(digit -> keys.forEach(key -> node.put(key, digit.repeat(100_000))));
 
-        assertFails(revert("full/", first), 1, "nothing was changed", "max-size must be above");
+        assertFails(revert("full/", first), 1, "nothing was changed", "max-size must be at least");
         assertThat(node.list("old/full/")).hasSize(10);
 
         keepHistory("full/", "keep: 1d, max-size: 2MB");

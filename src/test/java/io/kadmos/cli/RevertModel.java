@@ -43,6 +43,8 @@ final class RevertModel {
     /** The keys whose history may lack a write. */
     private final Set<String> doubtful = new HashSet<>();
     private Step lastGap;
+    /** A restore that has changed no value may have written nothing. */
+    private Step lastCertainGap;
 
     /** What has happened, and the state after it. Values are shortened to their starts, which are unique. */
     private record Step(String what, Instant began, Instant ended, Map<String, String> state, boolean isAtomic) {}
@@ -61,6 +63,7 @@ final class RevertModel {
     void run() {
         cluster.keepHistory(prefix, limits());
         lastGap = step("start", false, () -> "");
+        lastCertainGap = lastGap;
         while (steps.size() < STEPS) {
             int choice = random.nextInt(100);
             if (choice < 22 && steps.size() > 5) {
@@ -136,9 +139,11 @@ final class RevertModel {
                 cluster.keepHistory(prefix, limits);
                 return "";
             });
+            lastCertainGap = lastGap;
             doubtful.addAll(NAMES);
         } else if (Files.exists(backup)) {
             lastGap = step("restore", false, () -> cluster.run(1, "restore", backup, "--yes").succeeded());
+            lastCertainGap = lastGap.state.equals(steps.get(steps.size() - 2).state) ? lastCertainGap : lastGap;
         } else if (!steps.getLast().state.isEmpty()) {
             cluster.run(1, "backup", backup, "--prefix", prefix).succeeded();
         }
@@ -174,7 +179,7 @@ final class RevertModel {
             return;
         }
         boolean mayHaveGap = earliest.isBefore(lastGap.ended);
-        if (time.plus(RESOLUTION).isBefore(lastGap.began)) {
+        if (time.plus(RESOLUTION).isBefore(lastCertainGap.began)) {
             assertThat(revert.exitCode()).as("a gap is reported in " + story).isNotZero();
             seen.merge("gap", 1, Integer::sum);
         }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.kadmos.cli.common.Failure;
-import io.kadmos.cli.common.Sizes;
 import io.kadmos.cli.sync.KeyTimeline.Absent;
 import io.kadmos.cli.sync.KeyTimeline.Unknown;
 import io.kadmos.cli.sync.KeyTimeline.Value;
@@ -122,7 +121,8 @@ final class PastState {
         if (history.maxBytes() > 0 && needed > history.maxBytes()
                 && changes.stream().map(Change::name).anyMatch(trimmable::contains)) {
             throw new Failure("nothing was changed, because the copies of the present values could push earlier values"
-                    + " out of the history before they are restored. Its max-size must be above " + Sizes.format(needed)
+                    + " out of the history before they are restored. Its max-size must be at least "
+                    + Math.ceilDiv(needed, 1 << 10) + "KiB"
                     + ", or the changes must fit into one transaction, without --no-atomic");
         }
     }

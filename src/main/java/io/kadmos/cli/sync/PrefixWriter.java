@@ -115,7 +115,10 @@ final class PrefixWriter {
         } catch (ClientFailure failure) {
             String message = OPERATION.matcher(failure.getMessage()).replaceFirst(match -> Matcher
                     .quoteReplacement(prefix + changes.get(Integer.parseInt(match.group(1))).name()));
-            throw failure.status() == 413 && !failure.isOutcomeUnknown() ? tooLarge(message) : new Failure(message);
+            if (failure.isOutcomeUnknown()) {
+                throw new Failure(message);
+            }
+            throw failure.status() == 413 ? tooLarge(message) : new Failure("nothing was changed: " + message);
         }
         if (!response.failed().isEmpty()) {
             throw new Failure(Failure.CONDITION_FAILED, "nothing was changed, because another writer has changed "

@@ -49,7 +49,7 @@ final class RecordedHistory {
                 case "started" -> "the history was turned on at ";
                 case "restored" -> "a backup was restored at ";
                 case "shorter-keep" -> "a shorter keep has removed the copies up to ";
-                default -> "the history has recorded its gaps only since ";
+                default -> "the history was kept by 0.13.0 or earlier, which recorded no gaps, until ";
             } + VersionTimes.text(until);
         }
 

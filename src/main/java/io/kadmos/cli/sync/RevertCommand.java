@@ -130,7 +130,7 @@ public final class RevertCommand implements CliAction {
         reconstruction.gaps().forEach(gap -> terminal.warn(gap.warning()));
         if (present.items().isEmpty() && past.items().isEmpty() && past.untouchable().isEmpty()) {
             throw new Failure(Failure.NOT_FOUND, "nothing was changed: " + folder + " must have keys now or at "
-                    + VersionTimes.text(target) + ", but has none");
+                    + VersionTimes.text(target) + ", but its history shows none");
         }
         Synchronizer synchronizer = new Synchronizer(side, syncOptions, terminal, options.isJson);
         List<Change> changes = synchronizer.plan(past, present);
@@ -150,7 +150,7 @@ public final class RevertCommand implements CliAction {
         }
         if (!past.untouchable().isEmpty()) {
             throw new Failure(Failure.CONDITION_FAILED,
-                    "the past of " + past.untouchable().size() + " keys is unknown, so they are not reverted");
+                    "the keys whose past is unknown are not reverted: " + past.untouchable().size());
         }
         if (reconstruction.gaps().stream().anyMatch(RecordedHistory.Gap::isCertain)) {
             throw new Failure(Failure.CONDITION_FAILED,
