@@ -60,6 +60,7 @@ final class HistoryCluster implements AutoCloseable {
         });
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller of the mock gets the future
     private Object pass(Node real, InvocationOnMock call) throws ReflectiveOperationException, InterruptedException {
         String method = call.getMethod().getName();
         if (method.equals("transact") || (method.equals("write") && !call.<Key>getArgument(0).isInternal())) {

@@ -171,7 +171,8 @@ final class RevertIT {
         transact(List.of(new Json().put("put", "kept/log/c").put("text", "2"), new Json().put("delete", "kept/log/b"),
                 new Json().put("put", "kept/log/a").put("text", "2")));
 
-        List<String[]> rows = node.run("history", "kept/log/").succeeded().lines().skip(1).map(row -> row.split(" +"))
+        List<String[]> rows = node.run("history", "kept/log/").succeeded().lines().skip(1)
+                .map(row -> row.split(" +", -1))
                 .toList();
 
         assertThat(rows).map(row -> row[1] + " " + row[2]).containsExactly("changed kept/log/a", "removed kept/log/b",

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullUnmarked;
 
 import io.kadmos.format.Json;
 
@@ -24,6 +25,7 @@ import io.kadmos.format.Json;
  * One random history of a prefix, with reverts to random times. The model is the state after each step, and the
  * interval in which the step ran. Every third seed has no gaps and no crashes, so no key may be unknown there.
  */
+@NullUnmarked
 final class RevertModel {
 
     private static final int STEPS = 70;
