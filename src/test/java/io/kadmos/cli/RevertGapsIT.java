@@ -31,8 +31,9 @@ import io.kadmos.http.RunningGateway;
 @Tag("long")
 final class RevertGapsIT {
 
+    private static final int REMEMBERED_WRITES = 8;
     /** More than a record remembers, so that only the history can show the earlier writes. */
-    private static final int MANY_WRITES = 10;
+    private static final int MANY_WRITES = REMEMBERED_WRITES + 2;
 
     @AutoClose
     private static SyncFixture node;
@@ -112,8 +113,31 @@ final class RevertGapsIT {
             return node.list("old/trim/a/").getFirst().number("bytes") < 60_000;
         });
 
-        assertFails(revert("trim/", before), 4, "trim/a", "no copy");
+        assertFails(revert("trim/", before), 4, "trim/a", "trimmed");
         assertThat(node.values("trim/")).containsKey("a");
+    }
+
+    @Test
+    void keepsATrimmedKeyWhoseRecordRemembersOnlyItsSecondCreation() throws InterruptedException {
+        keepHistory("twice/", "keep: 1d");
+        node.put("twice/a", "first");
+        Instant before = moment();
+        node.delete("twice/a");
+        node.put("twice/a", "x".repeat(60_000));
+        node.delete("twice/a");
+        IntStream.range(2, REMEMBERED_WRITES).forEach(_ -> node.put("twice/a", "later"));
+        keepHistory("twice/", "keep: 1d, max-size: 50kB");
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            node.put("twice/other", "starts a trim");
+            return recordsAndCopies("old/twice/a/") < REMEMBERED_WRITES - 1;
+        });
+
+        assertFails(revert("twice/", before), 4, "twice/a", "trimmed");
+        assertThat(node.values("twice/")).containsKey("a");
+    }
+
+    private static int recordsAndCopies(String folder) {
+        return Json.parse(node.get("/kv/?history=" + folder).body()).orElseThrow().list("keys", Json.class).size();
     }
 
     @Test
@@ -128,8 +152,7 @@ final class RevertGapsIT {
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             node.put("busy/flag", "2");
-            return Json.parse(node.get("/kv/?history=old/busy/").body()).orElseThrow().list("keys", Json.class)
-                    .size() < 90;
+            return recordsAndCopies("old/busy/") < 90;
         });
 
         assertFails(revert("busy/", before), 4, "busy/flag");

@@ -171,7 +171,8 @@ final class RevertModel {
     }
 
     private void check(Instant time, Map<String, String> before, Map<String, String> after, Invocation revert) {
-        String story = prefix + " " + String.join("\n", steps.stream().map(Step::toString).toList());
+        String story = prefix + ", newest first: "
+                + String.join("\n", steps.reversed().stream().map(Step::toString).toList());
         Instant earliest = time.minus(offset).minus(RESOLUTION);
         int first = (int) Math.max(0, steps.stream().filter(step -> step.ended.isBefore(earliest)).count() - 1);
         int last = (int) steps.stream().filter(step -> !step.began.isAfter(time.plus(RESOLUTION))).count() - 1;

@@ -25,6 +25,7 @@ final class KeyTimeline {
     private final NavigableMap<Instant, Write> writes = new TreeMap<>();
     private final @Nullable Instant focus;
     private String newestCopy = "";
+    private Instant trimmedBefore = Instant.EPOCH;
     private boolean hasUndatedWrite;
 
     /**
@@ -93,6 +94,11 @@ final class KeyTimeline {
         }
     }
 
+    /** Takes note that a trim has deleted the copies and deletion records before a version. */
+    void addTrim(String oldestKept) {
+        trimmedBefore = VersionTimes.later(trimmedBefore, VersionTimes.of(oldestKept));
+    }
+
     /** Oldest first. */
     SequencedCollection<Write> writes() {
         return writes.sequencedValues();
@@ -120,6 +126,9 @@ final class KeyTimeline {
                 && (last.equals(values.getFirst()) || isReplacedBy(last, time));
         if (isUnique && values.getFirst().copy != null && !values.getFirst().isUndated()) {
             return new Value(values.getFirst().copy);
+        }
+        if (time.isBefore(trimmedBefore)) {
+            return new Unknown("its copies of that time were trimmed");
         }
         if (hasUndatedWrite) {
             return new Unknown("the time of one of its writes is not recorded");

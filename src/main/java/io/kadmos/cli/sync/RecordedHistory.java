@@ -110,14 +110,20 @@ final class RecordedHistory {
             return;
         }
         String folder = copy == null ? deletion.group(1) : copy.folder();
-        if (history.contains(folder)) {
-            Write write = new Write(copy == null ? deletion.group(2) : copy.version(), entry.text("previous"),
-                    copy == null, copy);
-            ofFolders.computeIfAbsent(folder, _ -> new KeyTimeline(focus)).add(write);
-            lastWrite = VersionTimes.later(lastWrite, write.time());
-            if (copy == null && entry.number("bytes") > 0) {
-                deletionRecords.put(folder, entry.text("key"));
-            }
+        if (!history.contains(folder)) {
+            return;
+        }
+        KeyTimeline timeline = ofFolders.computeIfAbsent(folder, _ -> new KeyTimeline(focus));
+        if (copy == null && !entry.has("previous")) {
+            timeline.addTrim(deletion.group(2));
+            return;
+        }
+        Write write = new Write(copy == null ? deletion.group(2) : copy.version(), entry.text("previous"), copy == null,
+                copy);
+        timeline.add(write);
+        lastWrite = VersionTimes.later(lastWrite, write.time());
+        if (copy == null && entry.number("bytes") > 0) {
+            deletionRecords.put(folder, entry.text("key"));
         }
     }
 

@@ -23,7 +23,8 @@ import io.kadmos.service.store.RetryPolicy;
 /**
  * The write of the key that records a deletion in a history (protocol.md P5). That key lies beside the copies, is named
  * after the version of the deletion, and links to the deleted version. The deletion has already succeeded, so the write
- * is retried in the background, and cannot fail the request.
+ * is retried in the background, and cannot fail the request. A record without a link is that of a trim, which has
+ * deleted the copies before its version.
  */
 record DeletionRecord(Thread writer) {
 

@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +40,8 @@ import io.kadmos.service.store.KeyOperations;
 /**
  * Shrinks a history once, to 90% of its size. Deleting the oldest copy of the largest key again and again would cut all
  * large keys down to one level, so the trim computes that level from one listing. The copy of each key's last earlier
- * value stays. Deletion records count toward their key, and go with its copies, except the last one before the oldest
- * remaining copy (protocol.md P5). Any other key stays. Several nodes may trim at once. Not thread-safe;
+ * value stays. Deletion records count toward their key, and go with its copies. One record of the trim replaces them
+ * (protocol.md P5). Any other key stays. Several nodes may trim at once. Not thread-safe;
  * blocks.
  */
 final class HistoryTrim {
@@ -212,7 +211,7 @@ final class HistoryTrim {
         for (Iterator<Found> copies = copiesIn(measured.folder).iterator(); copies.hasNext();) {
             Found copy = copies.next();
             while (record != null && versionIn(record.name()).compareTo(versionIn(copy.name())) < 0) {
-                bytes += hasPassedRecord ? recordBytes : 0; // one of them stays
+                bytes += hasPassedRecord ? recordBytes : 0; // the record of the trim replaces one
                 hasPassedRecord = true;
                 record = records.hasNext() ? records.next() : null;
             }
@@ -237,26 +236,21 @@ final class HistoryTrim {
     }
 
     /**
-     * Deletes what is older than a copy. If that copy created its key, only the record of the deletion before it shows
-     * that there were earlier values. A crash may have prevented that record, which is then written without a time.
+     * Deletes what is older than a copy. If the key may have been deleted in that time, a later creation could pass for
+     * its first, so the trim is recorded beforehand.
      */
     private void deleteBefore(String folder, String oldestKept) {
         String version = versionIn(oldestKept);
         Predicate<Found> isOlder = entry -> versionIn(entry.name()).compareTo(version) < 0;
-        Optional<Found> lastRecord = recordsIn(folder).takeWhile(isOlder).reduce((_, later) -> later);
-        List<Found> border = copiesIn(folder).takeWhile(copy -> copy.name().compareTo(oldestKept) <= 0)
-                .gather(Gatherers.windowSliding(2)).reduce((_, later) -> later).orElse(List.of());
-        if (border.size() == 2 && KeyWrite.CREATED.equals(linkOf(border.getLast()))) {
-            Version created = Version.parse(version).orElseThrow();
-            String deleted = KeyWrite.linkTo(Version.parse(versionIn(border.getFirst().name())).orElseThrow());
-            if (lastRecord.filter(record -> deleted.equals(linkOf(record))).isEmpty()) {
-                DeletionRecord.write(store, history, folder,
-                        new KeyWrite(Version.undated(created.hlc() - 1, created.writer()), deleted, true), "");
-            }
+        if (recordsIn(folder).limit(1).anyMatch(isOlder)
+                || copiesIn(folder).takeWhile(copy -> copy.name().compareTo(oldestKept) <= 0)
+                        .gather(Gatherers.windowSliding(2))
+                        .anyMatch(pair -> pair.size() == 2 && !isLinked(pair.getFirst(), pair.getLast()))) {
+            DeletionRecord.write(store, history, folder,
+                    new KeyWrite(Version.parse(version).orElseThrow(), null, true), "");
         }
         deleteAll(copiesIn(folder).takeWhile(isOlder));
-        lastRecord.ifPresent(last -> deleteAll(recordsIn(folder).takeWhile(
-                record -> record.name().compareTo(last.name()) < 0)));
+        deleteAll(recordsIn(folder).takeWhile(isOlder));
     }
 
     private void deleteAll(Stream<Found> entries) {
@@ -272,8 +266,9 @@ final class HistoryTrim {
         return name.substring(name.lastIndexOf('-') + 1);
     }
 
-    private static @Nullable String linkOf(Found entry) {
-        return Marks.parse(entry.contentType()).previous();
+    private static boolean isLinked(Found earlier, Found later) {
+        String link = Marks.parse(later.contentType()).previous();
+        return link != null && versionIn(earlier.name()).startsWith(link);
     }
 
     /** A write that fails after it has stored its copy leaves a copy of the current value. */

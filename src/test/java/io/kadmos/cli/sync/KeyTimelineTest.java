@@ -13,7 +13,7 @@ import io.kadmos.format.Json;
 
 /**
  * A write is its time in seconds, what it has replaced ({@code +} for nothing, {@code ?} if unknown), and one of
- * {@code copy:TIME}, {@code deletion} and {@code current}. The prefix {@code u} marks an undated version.
+ * {@code copy:TIME}, {@code deletion}, {@code current} and {@code trim}. The prefix {@code u} marks an undated version.
  */
 final class KeyTimelineTest {
 
@@ -25,6 +25,9 @@ final class KeyTimelineTest {
             between a deletion and a put    | 10 + copy:19, 20 10 deletion, 21 + current   | 20 | absent
             copy trimmed                    | 20 10 deletion, 30 + current                 | 15 | unknown
             before a trimmed copy           | 20 10 deletion, 30 + current                 | 5  | unknown
+            a creation inside a trim        | 20 + copy:29, 30 20 current, 30 ? trim       | 15 | unknown
+            a late copy inside a trim       | 20 + copy:29, 30 20 current, 30 ? trim       | 25 | 20
+            a deletion after a trim         | 20 ? trim, 20 + copy:29, 30 20 deletion      | 35 | absent
             copy expired before             | 20 10 copy:29, 30 20 deletion                | 25 | 20
             gap after the time              | 10 + copy:19, 20 10 copy:29, 40 30 current   | 15 | 10
             gap directly after a copy       | 10 + copy:19, 40 30 current                  | 15 | unknown
@@ -44,7 +47,11 @@ final class KeyTimelineTest {
     void provesAStateOrReportsItAsUnknown(String name, String writes, int time, String expected) {
         KeyTimeline timeline = new KeyTimeline(null);
         for (String write : writes.split(", ", -1)) {
-            timeline.add(parse(write));
+            if (write.endsWith("trim")) {
+                timeline.addTrim(parse(write).version());
+            } else {
+                timeline.add(parse(write));
+            }
         }
 
         assertThat(describe(timeline.at(Instant.ofEpochSecond(time)))).as(name).isEqualTo(expected);
