@@ -134,6 +134,10 @@ final class RevertGapsIT {
 
         assertFails(revert("twice/", before), 4, "twice/a", "trimmed");
         assertThat(node.values("twice/")).containsKey("a");
+
+        wipe("old/twice/");
+        assertThat(node.run("history", "twice/a").succeeded()).isEmpty();
+        assertFails(revert("twice/", before), 4, "twice/a", "trimmed");
     }
 
     private static int recordsAndCopies(String folder) {

@@ -73,6 +73,7 @@ final class RecordedHistory {
         RecordedHistory recorded = new RecordedHistory(history, focus);
         recorded.list(versions.keySet());
         versions.forEach((key, version) -> recorded.add(key, new Write(version, "", false, null)));
+        recorded.timelines.values().removeIf(timeline -> timeline.writes().isEmpty()); // a trim's record can remain
         return recorded;
     }
 
