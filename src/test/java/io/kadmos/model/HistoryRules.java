@@ -18,6 +18,10 @@ final class HistoryRules {
 
     private HistoryRules() {}
 
+    static boolean isCopy(String key) {
+        return COPY.matcher(key).matches();
+    }
+
     static boolean isDeletionRecord(String key) {
         return DELETION.matcher(key).matches();
     }

@@ -154,7 +154,8 @@ final class Model {
 
     /** Exception: a trim records the end of a value without a time, because no record is stored here. */
     synchronized void recordedDeletion(String record) {
-        require(record.endsWith("0000") || facts.contains(HistoryRules.versionIn(record) + " deleted"),
+        String version = HistoryRules.versionIn(record);
+        require(facts.contains(version + " deleted") || facts.contains(version + " copied"),
                 "a history records only deletions that have happened", record);
     }
 
@@ -192,6 +193,9 @@ final class Model {
     }
 
     private void set(String key, Value value) {
+        if (HistoryRules.isCopy(key)) { // the record of a trim is named after a copy
+            facts.add(HistoryRules.versionIn(key) + " copied");
+        }
         keys = new TreeMap<>(keys);
         keys.compute(key, (_, _) -> value);
         open.forEach(each -> each.states.add(keys));
