@@ -152,7 +152,7 @@ final class Model {
         set(key, after == null ? null : after.with(origin));
     }
 
-    /** Exception: a trim records the end of a value without a time, because no record is stored here. */
+    /** Exception: the record of a trim is named after a copy. */
     synchronized void recordedDeletion(String record) {
         String version = HistoryRules.versionIn(record);
         require(facts.contains(version + " deleted") || facts.contains(version + " copied"),
@@ -193,7 +193,7 @@ final class Model {
     }
 
     private void set(String key, Value value) {
-        if (HistoryRules.isCopy(key)) { // the record of a trim is named after a copy
+        if (HistoryRules.isCopy(key)) {
             facts.add(HistoryRules.versionIn(key) + " copied");
         }
         keys = new TreeMap<>(keys);
