@@ -98,8 +98,7 @@ final class NodeGauges implements MeterBinder {
 
     private void bindStorage(MeterRegistry registry) {
         gauge("kadmos.storage.keys",
-                "Keys with a value on this node, including chunks, the results of transactions"
-                        + " and the progress of change streams",
+                "Keys with a value on this node, including chunks and the cluster's own records",
                 now -> now.rows().keys()).register(registry);
         gauge("kadmos.storage.tombstones", "Tombstones and idempotency records on this node",
                 now -> now.rows().tombstones()).register(registry);

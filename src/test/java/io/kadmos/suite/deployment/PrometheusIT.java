@@ -163,8 +163,8 @@ final class PrometheusIT {
     }
 
     private static void countsTheStoredKeys(Prometheus prometheus) throws IOException, InterruptedException {
-        String reported = prometheus.await("sum(kadmos_storage_keys) == 177").toString();
-        assertThat(reported).as("59 keys with three replicas each").contains("177");
+        String reported = prometheus.await("sum(kadmos_storage_keys) == 180").toString();
+        assertThat(reported).as("three replicas of 59 keys and of the register of histories").contains("180");
         assertThat(prometheus.await("sum(kadmos_storage_tombstones) == 3")).hasSize(1);
         assertThat(prometheus.await("min(kadmos_storage_bytes) > 0")).hasSize(1);
     }
