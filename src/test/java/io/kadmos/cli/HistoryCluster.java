@@ -21,6 +21,8 @@ import org.springframework.context.support.GenericApplicationContext;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Node;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.problem.Problem;
 import io.kadmos.testing.FreePorts;
@@ -34,6 +36,7 @@ final class HistoryCluster implements AutoCloseable {
     private final List<RunningGateway> nodes = new ArrayList<>();
     private final AtomicInteger writesUntilCrash = new AtomicInteger(Integer.MAX_VALUE);
     private volatile Duration delay = Duration.ZERO;
+    private volatile boolean hasTrustedTime = true;
 
     HistoryCluster(Duration offset) {
         List<Integer> ports = IntStream.range(0, NODES).mapToObj(_ -> FreePorts.draw()).toList();
@@ -63,6 +66,9 @@ final class HistoryCluster implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // the caller of the mock gets the future
     private Object pass(Node real, InvocationOnMock call) throws ReflectiveOperationException, InterruptedException {
         String method = call.getMethod().getName();
+        if (!hasTrustedTime && method.equals("write") && call.<Mutation>getArgument(1).timeToLive().isPresent()) {
+            return CompletableFuture.completedFuture(new NotApplied(NotApplied.Reason.CLOCK_SKEW));
+        }
         if (method.equals("transact") || (method.equals("write") && !call.<Key>getArgument(0).isInternal())) {
             Thread.sleep(delay);
             if (writesUntilCrash.getAndDecrement() <= 0) {
@@ -82,6 +88,11 @@ final class HistoryCluster implements AutoCloseable {
             delay = Duration.ZERO;
             writesUntilCrash.set(Integer.MAX_VALUE);
         }
+    }
+
+    /** From now on, all gateways refuse a TTL, as they do without a trusted time. */
+    void loseTrustedTime() {
+        hasTrustedTime = false;
     }
 
     RunningGateway node(int index) {

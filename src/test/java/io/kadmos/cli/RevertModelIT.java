@@ -2,6 +2,7 @@ package io.kadmos.cli;
 
 import static io.kadmos.cli.SyncFixture.moment;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,23 @@ final class RevertModelIT {
             LongStream.range(0, SEEDS).forEach(seed -> new RevertModel(cluster, offset, seed, directory, seen).run());
         }
         assertThat(seen).containsKey("exact");
+    }
+
+    @Test
+    void aNodeWithoutATrustedTimeStillRecordsDeletionsAndTrims() {
+        try (HistoryCluster cluster = new HistoryCluster(Duration.ZERO)) {
+            cluster.keepHistory("cfg/", "keep: 1d, max-size: 50kB");
+            cluster.loseTrustedTime();
+            cluster.node(0).put("/kv/cfg/a", "x".repeat(60_000));
+            cluster.node(0).send("DELETE", "/kv/cfg/a", "");
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> cluster.node(0).get("/kv/?history=old/cfg/").body().contains("/deleted-"));
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                cluster.node(0).put("/kv/cfg/a", "later");
+                return !cluster.node(0).get("/kv/?history=old/cfg/a/").body().contains("\"bytes\":60000,");
+            });
+        }
     }
 
     @Test

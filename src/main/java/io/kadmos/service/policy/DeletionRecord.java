@@ -14,7 +14,6 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Requester;
-import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.Results;
@@ -70,9 +69,11 @@ record DeletionRecord(Thread writer) {
             String longKey) {
         Body body = new Body(Marks.parse("text/plain").after(deletion.previous()).stored(),
                 Bytes.wrap(longKey.getBytes(StandardCharsets.UTF_8)));
-        return new Results(Body.MAX_VALUE_BYTES).written(store.begin(new ClientWrite(Requester.NODE,
-                Key.of(prefixIn(folder) + deletion.version().text()), ClientWrite.Kind.PUT,
-                WriteOptions.NONE.withTimeToLive(history.keep()), new ClientWrite.Put(body))).await(), true);
+        Key key = Key.of(prefixIn(folder) + deletion.version().text());
+        return new Results(Body.MAX_VALUE_BYTES).written(ValueHistory.writeKept(history,
+                options -> store.begin(new ClientWrite(Requester.NODE, key, ClientWrite.Kind.PUT, options,
+                        new ClientWrite.Put(body))).await()),
+                true);
     }
 
     /** Waits briefly, so that the client's next request usually finds the records. */

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -15,8 +14,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
@@ -137,6 +136,12 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
                 keyOf(policy, folder).isPresent() ? "" : key.text());
     }
 
+    /** Runs a write into a history. It expires after {@code keep}, or never if the node has no trusted time. */
+    static WriteOutcome writeKept(Policy.History history, Function<WriteOptions, WriteOutcome> write) {
+        WriteOutcome outcome = write.apply(WriteOptions.NONE.withTimeToLive(history.keep()));
+        return outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? write.apply(WriteOptions.NONE) : outcome;
+    }
+
     /** Fails only if the history prefix itself leaves no space for a hash. */
     private void requireShortKey(String folder, Key key) {
         int excess = length(folder) + NAME_BYTES - maxKeyBytes;
@@ -207,9 +212,9 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
         @Override
         public void archive(Read.Value value, Consumer<WriteOutcome> done) {
             requireShortKey(folder, key);
-            Duration keep = Objects.requireNonNull(policy.history()).keep();
-            WriteOutcome outcome = write.restores(value) ? WriteOnce.unchanged(value) : copy(value, keep);
-            done.accept(outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? copy(value, null) : outcome);
+            done.accept(write.restores(value)
+                    ? WriteOnce.unchanged(value)
+                    : writeKept(Objects.requireNonNull(policy.history()), options -> copy(value, options)));
         }
 
         /**
@@ -217,13 +222,12 @@ record ValueHistory(KeyOperations store, LargeValues large, HistoryLimit limit, 
          * length, so that a size limit that was lowered later does not refuse it. A value that has lost a chunk counts
          * as saved, or it could never be replaced.
          */
-        private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
+        private WriteOutcome copy(Read.Value value, WriteOptions options) {
             Representation of = Representation.of(value.body());
             String type = of.marks().asPlain().after(KeyWrite.linkBefore(value.version(), writes)).stored();
             try (InputStream bytes = large.open(requester, value.body())) {
                 return store.write(new ClientWrite(requester, Key.of(folder + name(value.version())),
-                        ClientWrite.Kind.PUT,
-                        WriteOptions.NONE.withTimeToLive(timeToLive), Manifest.isIn(value.body())
+                        ClientWrite.Kind.PUT, options, Manifest.isIn(value.body())
                                 ? new ClientWrite.Upload(new Content(type, of.contentEncoding(), -1, bytes))
                                 : new ClientWrite.Put(new Body(type, of.contentEncoding(), value.body().value()))));
             } catch (Problem problem) { // the client's key is unchanged, whatever became of the copy
