@@ -23,6 +23,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.register.Read;
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
@@ -138,6 +139,39 @@ final class RevertGapsIT {
         wipe("old/twice/");
         assertThat(node.run("history", "twice/a").succeeded()).isEmpty();
         assertFails(revert("twice/", before), 4, "twice/a", "trimmed");
+    }
+
+    @Test
+    void doesNotTakeATrimmedKeyForTheFolderMarkerThatItBecame() throws InterruptedException {
+        keepHistory("marker/", "keep: 1d, max-size: 4KiB");
+        node.put("marker/stays", "1");
+        node.put("marker/d/", "x".repeat(5_000));
+        Instant before = moment();
+        node.put("marker/d/", "");
+        node.delete("marker/d/");
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            node.put("marker/other", "starts a trim");
+            return node.list("old/marker/d//").size() == 1;
+        });
+
+        assertFails(revert("marker/", before), 4, "marker/d/", "trimmed");
+    }
+
+    @Test
+    void trimsTheDeletionsOfALongKeyByTheirRealSize() {
+        keepHistory("long/", "keep: 1d, max-size: 40KiB");
+        String key = "long/" + "x".repeat(500);
+        for (int i = 0; i < 80; i++) {
+            node.put(key, "1");
+            node.delete(key);
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            node.put("long/other", "starts a trim");
+            return Json.parse(node.get("/kv/?history=old/long/").body()).orElseThrow().list("keys", Json.class).stream()
+                    .mapToLong(entry -> PrefixUsage.bytesOf(Key.of(entry.text("key")), entry.number("bytes")))
+                    .sum() <= 40 << 10;
+        });
     }
 
     private static int recordsAndCopies(String folder) {

@@ -104,9 +104,12 @@ final class KeyTimeline {
         return writes.sequencedValues();
     }
 
-    /** Whether no copy shows that the key was more than the marker of a folder. Markers often have no copies. */
+    /**
+     * Whether no copy shows that the key was more than the marker of a folder, and no trim may hide that. Markers often
+     * have no copies.
+     */
     boolean isOfFolderMarker(String key) {
-        return writes.values().stream()
+        return (focus == null || !focus.isBefore(trimmedBefore)) && writes.values().stream()
                 .allMatch(write -> PrefixSide.isFolderMarker(key,
                         write.copy == null ? 0 : write.copy.entry().number("bytes")));
     }

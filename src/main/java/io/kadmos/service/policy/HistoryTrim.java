@@ -100,7 +100,11 @@ final class HistoryTrim {
         void addRecord(Found record) {
             boolean isEarlier = versionIn(record.name()).compareTo(newestCopy) < 0;
             bytes += size(record);
-            stayingBytes += isEarlier && hasEarlierRecord ? 0 : size(record); // all have the same size
+            if (!isEarlier) {
+                stayingBytes += size(record);
+            } else if (!hasEarlierRecord) {
+                stayingBytes += sizeOfTrimRecord(record);
+            }
             hasEarlierRecord |= isEarlier;
         }
     }
@@ -206,13 +210,12 @@ final class HistoryTrim {
         Map.Entry<Long, String> previous = newest;
         Iterator<Found> records = recordsIn(measured.folder).iterator();
         Found record = records.hasNext() ? records.next() : null;
-        long recordBytes = record == null ? 0 : size(record);
-        boolean hasPassedRecord = false;
+        long stayingRecord = 0;
         for (Iterator<Found> copies = copiesIn(measured.folder).iterator(); copies.hasNext();) {
             Found copy = copies.next();
             while (record != null && versionIn(record.name()).compareTo(versionIn(copy.name())) < 0) {
-                bytes += hasPassedRecord ? recordBytes : 0; // the record of the trim replaces one
-                hasPassedRecord = true;
+                bytes += stayingRecord + size(record) - sizeOfTrimRecord(record);
+                stayingRecord = sizeOfTrimRecord(record);
                 record = records.hasNext() ? records.next() : null;
             }
             previous = newest;
@@ -222,9 +225,9 @@ final class HistoryTrim {
             }
             bytes += size(copy);
         }
-        bytes += hasPassedRecord ? recordBytes : 0;
+        bytes += stayingRecord;
         for (; record != null; record = records.hasNext() ? records.next() : null) {
-            bytes += recordBytes;
+            bytes += size(record);
         }
         Map.Entry<Long, String> wanted = Objects.requireNonNullElse(cuts.ceilingEntry(bytes - kept), newest);
         Map.Entry<Long, String> cut = wanted.equals(newest) && mayBeCurrent(measured.folder, newest.getValue())
@@ -237,12 +240,13 @@ final class HistoryTrim {
 
     /**
      * Deletes what is older than a copy. If the key may have been deleted in that time, a later creation could pass for
-     * its first, so the trim is recorded beforehand.
+     * its first, so the trim is recorded beforehand. So it is for a key that could pass for the marker of a folder.
      */
     private void deleteBefore(String folder, String oldestKept) {
         String version = versionIn(oldestKept);
         Predicate<Found> isOlder = entry -> versionIn(entry.name()).compareTo(version) < 0;
         if (recordsIn(folder).limit(1).anyMatch(isOlder)
+                || (folder.endsWith("//") && copiesIn(folder).limit(1).anyMatch(isOlder))
                 || copiesIn(folder).takeWhile(copy -> copy.name().compareTo(oldestKept) <= 0)
                         .gather(Gatherers.windowSliding(2))
                         .anyMatch(pair -> pair.size() == 2 && !isLinked(pair.getFirst(), pair.getLast()))) {
@@ -310,6 +314,11 @@ final class HistoryTrim {
                 ListingDetail.METADATA)) {
             return page.get();
         }
+    }
+
+    /** The empty record that replaces those of a key, which have a value if that key is long. */
+    private static long sizeOfTrimRecord(Found replaced) {
+        return PrefixUsage.bytesOf(replaced.key(), 0);
     }
 
     private static long size(Found entry) {
