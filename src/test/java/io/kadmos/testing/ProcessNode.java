@@ -258,10 +258,11 @@ public final class ProcessNode {
     /** The node's response from an endpoint under {@code /cluster}, such as the drain status. */
     public JsonNode cluster(String path) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + ADMIN_TIMEOUT.toNanos();
-        HttpResponse<String> response = send(request("/cluster" + path), BodyHandlers.ofString());
+        HttpRequest.Builder request = request("/cluster" + path).timeout(ADMIN_TIMEOUT);
+        HttpResponse<String> response = send(request, BodyHandlers.ofString());
         while (response.statusCode() == 503 && System.nanoTime() < deadline) { // a busy machine misses the deadline
             Thread.sleep(POLL_MILLIS);
-            response = send(request("/cluster" + path), BodyHandlers.ofString());
+            response = send(request, BodyHandlers.ofString());
         }
         return json.readTree(response.body());
     }
