@@ -176,7 +176,7 @@ final class PrometheusIT {
             assertThat(EMPTY_WHEN_QUIET).containsAll(emptyPanels(prometheus));
         });
         assertThat(prometheus.await("kadmos_node_info{name=\"alice\",version=~\".+\"}")).hasSize(1);
-        awaitPanel(prometheus, "Keys", "== 59");
+        awaitPanel(prometheus, "Keys", "== 60");
         awaitPanel(prometheus, "Ready nodes", "== 1");
         ProcessNode bob = cluster.node("bob");
         await().atMost(Duration.ofMinutes(1)).until(() -> bob.send(bob.request("/kv/?limit=none")) == 400
@@ -232,7 +232,7 @@ final class PrometheusIT {
         cluster.node("carol").kill();
         prometheus.await("max(kadmos_slots_under_replicated) == 4096");
         prometheus.await("count(kadmos_node_info) == 2");
-        awaitPanel(prometheus, "Keys", "== 59");
+        awaitPanel(prometheus, "Keys", "== 60");
         awaitPanel(prometheus, "Ready nodes", "== 2 / 3");
         assertThat(prometheus.await("min(kadmos_slots_without_quorum{instance!=\"" + cluster.node("carol")
                 .managementAddress() + "\"} ) == 0")).hasSize(1);
