@@ -197,6 +197,13 @@ final class ImportIT {
     }
 
     @Test
+    void acceptsTheFormsThatABatchAccepts() throws IOException {
+        run("{\"put\":\"app/numeric\",\"value\":\"aGVs\\nbG8\",\"text\":null,\"ttl\":3600}").succeeded();
+        assertThat(get("app/numeric").body()).isEqualTo("hello");
+        assertThat(get("app/numeric").headers().firstValue("Kadmos-Expires-At")).isPresent();
+    }
+
+    @Test
     void aNamedFormatDropsNoFieldEither() throws IOException {
         assertThat(run("[{\"key\":\"app/k\",\"value\":\"5432\",\"base64\":false}]", "--format=consul").err())
                 .contains("\"base64\"", "nothing was written");
@@ -293,6 +300,10 @@ final class ImportIT {
             {"put":"app/b","value":"90"}                | must be Base64
             {"put":"app/b","text":"a","ifMatch":"*"}    | "ifMatch" is not supported
             {"put":"app/b","text":"a","ttl":null}       | "ttl" must be a string
+            {"put":"app/b","text":"a","ttl":1.5}        | "ttl" must be a string
+            {"put":"app/b","text":"a","ifMatch":null}   | "ifMatch" must be a string
+            {"put":"app/b","text":"\\ud83d"}            | must be valid Unicode
+            {"put":"app/b","text":"a","text":"b"}       | "text"
             Error: context deadline exceeded            | line 2
             """)
     void aDefectAtTheEndOfTheFileKeepsAllKeysFromBeingWritten(String end, String cause) throws IOException {

@@ -5,12 +5,15 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
 import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
+import io.kadmos.service.value.LineMembers;
 
 /**
  * One key of a file for {@code kadmos import}.
@@ -22,8 +25,8 @@ import io.kadmos.problem.Problem;
 record ImportEntry(String key, byte[] value, Json attributes, @Nullable String refusal) {
 
     private static final KeyNames KEYS = new KeyNames(512);
-    private static final List<String> ATTRIBUTES = List.of("ttl", "contentType", "contentEncoding");
-    private static final List<String> OTHER_FIELDS = List.of("put", "value", "text", "idempotencyKey");
+    private static final List<String> FIELDS = List.of("put", "value", "text", "ttl", "contentType", "contentEncoding",
+            "idempotencyKey");
     /** {@code LockFlagValue} and {@code SemaphoreFlagValue} of Consul's API. */
     private static final List<Long> CONSUL_LOCK_FLAGS = List.of(0x2ddccbc058a50c18L, 0xe0f69a2baa414de0L);
     /** A filter such as jq 1.6 rounds a 64-bit number by less than this. */
@@ -65,23 +68,26 @@ record ImportEntry(String key, byte[] value, Json attributes, @Nullable String r
                 : this;
     }
 
-    /** A batch line. The import sets its own conditions, and needs no idempotency key. */
+    /** A batch line, read as a node reads it. The import sets its own conditions, and needs no idempotency key. */
     static ImportEntry ofLine(Json line) {
         String key = text(line, "put");
-        Json attributes = new Json().put("contentType", line.has("text") ? "text/plain;charset=utf-8" : null);
-        for (String name : line.allNames()) {
-            if (ATTRIBUTES.contains(name)) {
-                attributes.put(name, line.has(name) || name.equals("ttl") ? text(line, name) : null);
-            } else if (line.has(name) && !OTHER_FIELDS.contains(name)) {
-                throw new Failure("the field \"" + name + "\" is not supported in an import");
-            }
+        line.allNames().stream().filter(name -> line.has(name) && !FIELDS.contains(name)).findFirst()
+                .ifPresent(name -> {
+                    throw new Failure("the field \"" + name + "\" is not supported in an import");
+                });
+        try (JsonParser parser = Json.FACTORY.createParser(ObjectReadContext.empty(), line.toString())) {
+            parser.nextToken();
+            LineMembers members = LineMembers.readOperation(parser);
+            byte[] value = members.content();
+            Json attributes = new Json().put("contentType", members.contentType().orElse(null))
+                    .put("contentEncoding", members.text("contentEncoding").orElse(null))
+                    .put("ttl", members.text("ttl").orElse(null));
+            return attributes.text("ttl").equals("keep")
+                    ? refused(key, "its ttl must be a duration")
+                    : of(key, value, attributes);
+        } catch (Problem problem) {
+            throw new Failure(String.valueOf(problem.getMessage()));
         }
-        if (line.has("text") == line.has("value")) {
-            throw new Failure("a put must have exactly one of \"value\" (Base64) and \"text\"");
-        }
-        return attributes.text("ttl").equals("keep")
-                ? refused(key, "its ttl must be a duration")
-                : of(key, line.has("text") ? Request.utf8(text(line, "text")) : base64(line, "value"), attributes);
     }
 
     private static ImportEntry of(String key, byte[] value, Json attributes) {

@@ -1,10 +1,12 @@
 package io.kadmos.http.batch;
 
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
@@ -18,6 +20,8 @@ import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.value.ContentEncodings;
 import io.kadmos.service.value.ContentTypes;
+import io.kadmos.service.value.JsonInput;
+import io.kadmos.service.value.LineMembers;
 import io.kadmos.service.value.ValueMembers;
 
 /**
@@ -27,8 +31,6 @@ import io.kadmos.service.value.ValueMembers;
  */
 @Component
 final class BatchOperationParser {
-
-    private static final String TEXT = "text/plain;charset=utf-8";
 
     private final JsonMapper json;
     private final KeyNames keys;
@@ -51,7 +53,18 @@ final class BatchOperationParser {
      * @throws io.kadmos.problem.Problem if it is malformed
      */
     BatchOperation parse(InputStream line) {
-        return parse(LineMembers.read(json, line));
+        try (JsonParser parser = json.createParser(line)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw LineMembers.bad("a line must be a JSON object");
+            }
+            LineMembers members = LineMembers.readOperation(parser);
+            if (parser.nextToken() != null) {
+                throw LineMembers.bad("a line must contain only one JSON object");
+            }
+            return parse(members);
+        } catch (JacksonException e) {
+            throw LineMembers.bad(JsonInput.describeInLine(e));
+        }
     }
 
     /**
@@ -94,26 +107,14 @@ final class BatchOperationParser {
     }
 
     private Body value(LineMembers members) {
-        Optional<Bytes> value = members.value();
-        Optional<Bytes> text = members.text("text").map(BatchOperationParser::utf8);
-        if (value.isPresent() == text.isPresent()) {
-            throw members.missing("a put must have exactly one of \"value\" (Base64) and \"text\"");
-        }
-        Bytes bytes = value.or(() -> text).orElseThrow();
+        Bytes bytes = Bytes.wrap(members.content());
         if (bytes.length() > maxValueBytes) {
             throw BodyReader.tooLarge(maxValueBytes).with("size", bytes.length());
         }
-        String contentType = members.text("contentType").map(ContentTypes::checked)
-                .orElse(text.isPresent() ? TEXT : ContentTypes.DEFAULT);
+        String contentType = members.contentType().map(ContentTypes::checked).orElse(ContentTypes.DEFAULT);
         String contentEncoding = members.text("contentEncoding").map(ContentEncodings::checked)
                 .orElse(Body.NOT_ENCODED);
         return new Body(contentType, contentEncoding, bytes);
     }
 
-    private static Bytes utf8(String text) {
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw LineMembers.bad("\"text\" must be valid Unicode"); // half a character would become a question mark
-        }
-        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
-    }
 }

@@ -24,6 +24,7 @@ import io.kadmos.service.TransactionService;
 import io.kadmos.service.api.TransactionPart;
 import io.kadmos.service.value.JsonInput;
 import io.kadmos.service.value.Lease;
+import io.kadmos.service.value.LineMembers;
 
 /**
  * Parses the body of one transaction: {@code {"if":[…],"then":[…],"else":[…]}}. Its operations have the form of batch
@@ -127,9 +128,6 @@ final class TransactionParser {
     }
 
     private static Step step(BatchOperation operation) {
-        if (operation.valueBytes() > Transaction.MAX_VALUE_BYTES) {
-            throw TransactionService.valueTooLarge(operation.valueBytes());
-        }
         return switch (operation) {
             case BatchOperation.Get(var key) -> new Step.Get(key);
             case BatchOperation.Write(var key, var value, var options, _) -> value == null

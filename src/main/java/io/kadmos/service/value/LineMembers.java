@@ -1,6 +1,6 @@
-package io.kadmos.http.batch;
+package io.kadmos.service.value;
 
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,58 +13,37 @@ import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.databind.json.JsonMapper;
 
-import io.kadmos.dht.record.Bytes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.value.JsonInput;
 
 /**
  * The members of an operation or a condition that the parser has not consumed yet. Serializers write a null for an
  * unused field, so some nulls count as absent. Any other null is rejected, because a condition that a client failed to
  * fill in must not make a write unconditional. Not thread-safe.
  */
-final class LineMembers {
+public final class LineMembers {
 
+    private static final String PLAIN_TEXT = "text/plain;charset=utf-8";
     private static final String VALUE = "value";
     private static final String TIME_TO_LIVE = "ttl";
     private static final Set<String> NULLABLE_IN_OPERATIONS = Set.of("get", "put", "delete", VALUE, "text",
             "contentType", "contentEncoding");
-    /** As the import reads it: the padding at the end may be missing. */
+    /** The padding at the end may be missing. */
     private static final Base64Variant BASE64 = Base64Variants.MIME_NO_LINEFEEDS
             .withReadPadding(PaddingReadBehaviour.PADDING_ALLOWED);
 
     private final Map<String, Object> members = new HashMap<>();
+    private boolean isText;
 
     private LineMembers() {}
-
-    /**
-     * Reads a batch line.
-     *
-     * @throws Problem if it is malformed
-     */
-    static LineMembers read(JsonMapper json, InputStream line) {
-        try (JsonParser parser = json.createParser(line)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw bad("a line must be a JSON object");
-            }
-            LineMembers read = readOperation(parser);
-            if (parser.nextToken() != null) {
-                throw bad("a line must contain only one JSON object");
-            }
-            return read;
-        } catch (JacksonException e) {
-            throw bad(JsonInput.describeInLine(e));
-        }
-    }
 
     /**
      * Reads the operation at whose start a parser is.
      *
      * @throws Problem if a member is malformed
      */
-    static LineMembers readOperation(JsonParser parser) {
+    public static LineMembers readOperation(JsonParser parser) {
         return readObject(parser, NULLABLE_IN_OPERATIONS);
     }
 
@@ -73,7 +52,7 @@ final class LineMembers {
      *
      * @throws Problem if a member is malformed or null
      */
-    static LineMembers readCondition(JsonParser parser) {
+    public static LineMembers readCondition(JsonParser parser) {
         return readObject(parser, Set.of());
     }
 
@@ -89,6 +68,7 @@ final class LineMembers {
                 read.members.put(name, member(name, parser));
             }
         }
+        read.isText = read.members.containsKey("text");
         return read;
     }
 
@@ -100,10 +80,10 @@ final class LineMembers {
         return name.equals(VALUE) ? decode(parser) : parser.getString();
     }
 
-    private static Bytes decode(JsonParser parser) {
+    private static byte[] decode(JsonParser parser) {
         String text = parser.getString();
         try {
-            Bytes value = Bytes.wrap(parser.getBinaryValue(BASE64));
+            byte[] value = parser.getBinaryValue(BASE64);
             if (hasLeftoverBits(text)) {
                 throw notBase64("it has no padding, and its last character has bits that belong to no byte");
             }
@@ -128,13 +108,30 @@ final class LineMembers {
     }
 
     /** Consumes a string member, if present. */
-    Optional<String> text(String name) {
+    public Optional<String> text(String name) {
         return Optional.ofNullable((String) members.remove(name));
     }
 
-    /** Consumes the value, if present. */
-    Optional<Bytes> value() {
-        return Optional.ofNullable((Bytes) members.remove(VALUE));
+    /** Consumes the content type of a put, which is that of plain text if the put has none but has a "text". */
+    public Optional<String> contentType() {
+        return text("contentType").or(() -> Optional.of(PLAIN_TEXT).filter(_ -> isText));
+    }
+
+    /**
+     * Consumes the bytes of a put.
+     *
+     * @throws Problem unless it has either a value or a valid text
+     */
+    public byte[] content() {
+        byte[] value = (byte[]) members.remove(VALUE);
+        Optional<String> text = text("text");
+        if ((value != null) == isText) {
+            throw missing("a put must have exactly one of \"value\" (Base64) and \"text\"");
+        }
+        if (isText && !StandardCharsets.UTF_8.newEncoder().canEncode(text.orElseThrow())) {
+            throw bad("\"text\" must be valid Unicode"); // half a character would become a question mark
+        }
+        return value != null ? value : text.orElseThrow().getBytes(StandardCharsets.UTF_8);
     }
 
     /**
@@ -142,14 +139,14 @@ final class LineMembers {
      *
      * @throws Problem that names the unknown members
      */
-    void requireNone() {
+    public void requireNone() {
         if (!members.isEmpty()) {
             throw bad("unknown fields for this operation: " + names());
         }
     }
 
     /** The problem of a required field. It names the remaining fields, because one of them may be misspelled. */
-    Problem missing(String detail) {
+    public Problem missing(String detail) {
         return bad(members.isEmpty() ? detail : detail + "; its other fields are: " + names());
     }
 
@@ -157,7 +154,7 @@ final class LineMembers {
         return members.keySet().stream().sorted().collect(Collectors.joining(", "));
     }
 
-    static Problem bad(String detail) {
+    public static Problem bad(String detail) {
         return new Problem(Kind.BAD_REQUEST, detail);
     }
 }
