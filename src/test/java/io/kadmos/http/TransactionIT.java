@@ -28,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.access.AuditLog;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.service.policy.PolicyEnforcer;
 
 /** Tests {@code POST /txn} on a real node: its form, its limits, retries, permissions and policies. */
@@ -138,7 +139,6 @@ final class TransactionIT {
                 .isEqualTo("then[128]");
         assertThat(run(list(7, i -> "{'put':'big/" + i + "','text':'" + value + "'}"), "Idempotency-Key: 1")
                 .statusCode()).isEqualTo(200);
-        assertThat(run(list(1, _ -> "{'put':'big/7','text':'v" + value + "'}")).statusCode()).isEqualTo(413);
         assertThat(run(list(7, i -> "{'get':'big/" + i + "'}")).statusCode()).isEqualTo(200);
         assertThat(json(run(list(8, i -> "{'get':'big/" + i % 7 + "'}")), 413).path("operation").asString())
                 .isEqualTo("then[7]");
@@ -147,6 +147,22 @@ final class TransactionIT {
         assertThat(node.get("/kv/big/0", ADMIN).body()).isEqualTo(value);
         assertThat(node.get("/kv/big/large", ADMIN).body()).hasSize(2_200_000);
         assertThat(run("{'then':[{'delete':'big/large'}]}").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void limitsASingleValueOnlyByTheTotal() {
+        String value = "v".repeat(Transaction.MAX_BYTES - "one".length());
+        assertThat(run("{'then':[{'put':'one','text':'v" + value + "'}]}").statusCode()).isEqualTo(413);
+        assertThat(run("{'then':[{'put':'one','text':'" + value + "'}]}").statusCode()).isEqualTo(200);
+        assertThat(json(run("{'then':[{'get':'one'}]}"), 200).at("/results/0/text").asString()).isEqualTo(value);
+        assertThat(json(run("{'then':[{'delete':'two'},{'get':'one'}]}"), 413).path("operation").asString())
+                .isEqualTo("then[1]");
+
+        node.put("/kv/one", "w".repeat(500_000), ADMIN, "Content-Type: text/plain");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(json(run("{'then':[{'get':'one'},{'delete':'one'}]}", "Idempotency-Key: pop"), 200)
+                    .at("/results/0/text").asString()).hasSize(500_000);
+        }
     }
 
     @Test

@@ -254,7 +254,9 @@ final class Generator {
                     Options own = options(kind, false);
                     return Request.of(kind, key, kind == Kind.GET || kind == Kind.DELETE
                             ? null
-                            : chance(0.2) ? labelled("7", 0) : text(pick(List.of(0, 300, 1_500))))
+                            : chance(0.2)
+                                    ? labelled("7", 0)
+                                    : text(pick(List.of(0, 300, Math.max(1_500, sizes.get(2))))))
                             .with(new Options(Tokens.ADMIN, own.ttl(), own.condition(), null));
                 }).toList();
         return Request.of(Kind.TRANSACTION, "", null).with(options(Kind.DELETE, false)).with(lines);

@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 import io.kadmos.model.Request.Kind;
@@ -77,12 +79,20 @@ record TransactionRules(Exchange exchange) {
         }
         Request line = exchange.request.lines().get(Integer.parseInt(operation.replaceAll("\\D", "")));
         return switch (exchange.status()) {
-            case 413 -> exchange.valuesOf(line.key()).anyMatch(value -> value.content().length() > 64 << 10);
+            case 413 -> exchange.request.lines().stream().mapToInt(this::bytes).sum() > Transaction.MAX_BYTES
+                    || exchange.valuesOf(line.key()).anyMatch(value -> value.content().length() > Generator.SMALL);
             case 401, 403 -> !exchange.request.options().token().equals(Tokens.ADMIN) || hasPolicy(line);
             case 503 -> exchange.isInterleaved;
             default -> hasPolicy(line) || (line.kind() == Kind.KEEP && (exchange.wasAbsent(line.key())
                     || exchange.valuesOf(line.key()).anyMatch(value -> value.origin().isLock())));
         };
+    }
+
+    /** The most that a line can add to the size of its transaction. */
+    private int bytes(Request line) {
+        return 2 * Key.MAX_BYTES + (line.kind() == Kind.GET
+                ? exchange.valuesOf(line.key()).mapToInt(value -> value.content().length()).max().orElse(0)
+                : line.body() == null ? 0 : line.body().length());
     }
 
     private boolean hasPolicy(Request line) {

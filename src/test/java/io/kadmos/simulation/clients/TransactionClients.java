@@ -285,7 +285,7 @@ public final class TransactionClients {
     }
 
     private Step.Put put(Key key, @Nullable Duration timeToLive) {
-        return new Step.Put(key, workload.values().draw(workload.history().nextNumber(), Transaction.MAX_VALUE_BYTES),
+        return new Step.Put(key, workload.values().draw(workload.history().nextNumber(), Transaction.MAX_BYTES / 8),
                 timeToLive, false);
     }
 

@@ -108,7 +108,7 @@ final class LockedKeys {
     }
 
     private boolean keep(Found found, List<Step> steps, int list) {
-        if (found.bytes() > Transaction.MAX_VALUE_BYTES || !readsBeforeWriting(steps, found.key())) {
+        if (found.bytes() > Transaction.MAX_BYTES || !readsBeforeWriting(steps, found.key())) {
             return false;
         }
         keptBytes[list] += found.bytes();
@@ -171,11 +171,10 @@ final class LockedKeys {
         for (Step step : steps) {
             CommittedWrite earlier = keys.getOrDefault(step.key(), Optional.empty()).orElse(null);
             if (step instanceof Step.Get) {
-                int length = length(step.key(), earlier);
-                bytes += length;
-                if (length > Transaction.MAX_VALUE_BYTES || bytes > Transaction.MAX_BYTES
+                bytes += length(step.key(), earlier);
+                if (bytes > Transaction.MAX_BYTES
                         || (earlier == null && values.containsKey(step.key()) && !bodies.containsKey(step.key()))) {
-                    return new Impossible(new TooLarge(failed.isEmpty(), results.size(), length));
+                    return new Impossible(new TooLarge(failed.isEmpty(), results.size()));
                 }
             }
             results.add(run(step, earlier, version, now, keys));

@@ -25,7 +25,6 @@ public record Transaction(List<Comparison> comparisons, List<Step> then, List<St
 
     /** The limit on different keys, and on the length of each list. */
     public static final int MAX_KEYS = 128;
-    public static final int MAX_VALUE_BYTES = 64 << 10;
     /** The limit on the keys and values of all lists, together with the values that the gets return. */
     public static final int MAX_BYTES = 512 << 10;
 

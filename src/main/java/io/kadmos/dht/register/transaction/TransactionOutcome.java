@@ -26,8 +26,8 @@ public sealed interface TransactionOutcome {
     /** The review refused the list. */
     record Rejected(Refused.Reason reason) implements TransactionOutcome {}
 
-    /** The result of a get would exceed a size limit of {@link Transaction}. */
-    record TooLarge(boolean isThen, int step, int valueBytes) implements TransactionOutcome {}
+    /** The result of a get would exceed {@link Transaction#MAX_BYTES}. */
+    record TooLarge(boolean isThen, int step) implements TransactionOutcome {}
 
     /** The transaction was not applied and never will be. */
     record Aborted(FailureCause reason) implements TransactionOutcome {}
