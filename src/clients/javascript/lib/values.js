@@ -8,7 +8,6 @@ const { KadmosError, invalid } = require('./errors.js');
 /** @import * as api from '../index.js' */
 /** @typedef {Record<string, any>} Json */
 
-const MAX_SHOWN_BYTES = 100;
 const NEVER_EMPTY = ['ifMatch', 'ttl', 'initialTtl', 'guard'];
 const DECOMPRESSORS = new Map([['gzip', unzipSync], ['x-gzip', unzipSync], ['deflate', inflateSync],
   ['br', brotliDecompressSync]]);
@@ -66,19 +65,13 @@ class Entry {
   }
 
   /**
-   * What `console.log` shows, which would otherwise omit the getters.
+   * What `console.log` shows: only the size of the value, which may be a secret.
    * @type {(depth: number, options: object, inspect: (value: unknown, options: object) => string) => string}
    */
   [Symbol.for('nodejs.util.inspect.custom')](_depth, options, inspect) {
-    return `Entry ${inspect({ ...this, ...(this.hasValue && shown(this.value)) }, options)}`;
+    const value = this.hasValue ? `<${this.value.length} bytes>` : '<omitted>';
+    return `Entry ${inspect({ ...this, value }, options)}`;
   }
-}
-
-/** @param {Uint8Array} value */
-function shown(value) {
-  if (value.length > MAX_SHOWN_BYTES) return { value: `<${value.length} bytes>` };
-  const text = Buffer.from(value).toString();
-  return Buffer.from(text).equals(value) ? { text } : { value };
 }
 
 /** Copies the bytes, so that a retry sends the same. @type {(value: unknown, name?: string) => Buffer} */

@@ -16,7 +16,6 @@ from ._errors import KadmosError, failure, invalid
 
 Value = Union[str, bytes, bytearray, memoryview]
 Json = dict[str, Any]
-MAX_SHOWN_BYTES = 100
 
 
 class _Default(Enum):
@@ -39,10 +38,8 @@ class Entry:
     expires_at: datetime | None
 
     def __repr__(self) -> str:
-        if not self.has_value:
-            value = "<omitted>"
-        else:
-            value = repr(self.value) if len(self.value) <= MAX_SHOWN_BYTES else f"<{len(self.value)} bytes>"
+        """Shows only the size of the value, which may be a secret."""
+        value = f"<{len(self.value)} bytes>" if self.has_value else "<omitted>"
         fields = ", ".join(f"{name}={field!r}" for name, field in vars(self).items() if name != "_value")
         return f"Entry({fields}, value={value})"
 

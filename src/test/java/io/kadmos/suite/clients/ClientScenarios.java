@@ -257,13 +257,11 @@ abstract class ClientScenarios extends ClientPrefixScenarios {
     }
 
     @Test
-    void aPrintedEntryShowsAShortValueOrItsSize() {
+    void aPrintedEntryShowsOnlyTheSizeOfItsValue() {
         inEachLanguage(it -> {
             direct.put(it.key("short"), "hello");
-            direct.put(it.key("long"), "x".repeat(101));
             ClientDriver client = it.connect();
-            assertThat(client.run("print", it.key("short"))).contains(it.isJava() ? "5 bytes" : "'hello'");
-            assertThat(client.run("print", it.key("long"))).contains("101 bytes").doesNotContain("xx");
+            assertThat(client.run("print", it.key("short"))).contains("5 bytes").doesNotContain("hello");
         });
     }
 
