@@ -118,6 +118,27 @@ final class ClientExamplesIT {
         }
     }
 
+    @Test
+    void theHandlersOfAPythonProgramFailOnceItsMirrorHasEnded() throws Exception {
+        direct.put("config/a", "1");
+        String source = ClientExamples.source(ClientLanguage.PYTHON, "Reading a mirror from other threads") + """
+                import time
+                while "config/a" in handle_request():
+                    print("served", flush=True)
+                    time.sleep(0.2)
+                """;
+        try (FaultyProxy proxy = new FaultyProxy(node.port("local.server.port"));
+                RunningExample application = start(ClientLanguage.PYTHON, source, proxy.url())) {
+            await().atMost(TIMEOUT).until(() -> !application.lines("served").isEmpty());
+            proxy.use(exchange -> exchange.respond(403, "application/problem+json",
+                    "{\"type\":\"/problems/forbidden\",\"status\":403,\"detail\":\"no permission\"}"));
+            proxy.disconnect();
+            assertThat(application.awaitEnd()).isOne();
+            assertThat(application.toString()).contains("the mirror of config/ has ended");
+        }
+        direct.delete("config/a");
+    }
+
     private static RunningExample start(ClientLanguage language, String source, String nodeUrl) throws IOException {
         return new RunningExample(language.name(),
                 launcher.prepare(language, source, Map.of("KADMOS_URL", nodeUrl, "ADDRESS", language.name())), false);
