@@ -67,7 +67,7 @@ final class LockedCommand {
             if (entry.indexOf('\uFFFD') >= 0) {
                 terminal.warn("the locale cannot represent the variable " + parts[0] + ", so the command lacks it");
             } else if (parts.length == 2) {
-                environment.putIfAbsent(parts[0], parts[1]);
+                environment.put(parts[0], parts[1]);
             }
         }
     }

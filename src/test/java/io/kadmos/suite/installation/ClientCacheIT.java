@@ -1,6 +1,7 @@
 package io.kadmos.suite.installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.testing.JavaCommand;
@@ -37,8 +39,22 @@ final class ClientCacheIT {
                 "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:AOTMode=on "$options" -cp "$PWD/lib/kadmos.jar" \\
                   io.kadmos.cli.Cli version
                 JAVA_TOOL_OPTIONS=-Xshare:off kadmos version
-                echo "trainings: $(wc -l < trainings), mode: $(stat -c %a home/.cache/kadmos-client)"
-                """)).contains("trainings: 1, mode: 700");
+                echo "steps: $(wc -l < trainings), mode: $(stat -c %a home/.cache/kadmos-client)"
+                """)).contains("steps: 2, mode: 700");
+    }
+
+    /** A private mount stands for the limit, at the root of either version of cgroups. */
+    @ParameterizedTest
+    @CsvSource({"536870912, false", "1073741824, true"})
+    void trainsOnlyWithEnoughMemory(long limit, boolean trains) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root may mount a volume");
+        assertThat(run("""
+                echo 'exit 1' > bin/nice
+                chmod +x bin/nice
+                unshare --mount sh -ec 'mount -t tmpfs none /sys/fs/cgroup; cd /sys/fs/cgroup; mkdir memory
+                  echo %d | tee memory.max > memory/memory.limit_in_bytes; cd "$OLDPWD"; kadmos version'
+                """.formatted(limit) + (trains ? "until [ -e home/.cache ]; do sleep 0.1; done; " : "") + "ls -A home")
+                .contains(".cache")).isEqualTo(trains);
     }
 
     @Test

@@ -43,6 +43,23 @@ final class ClientStreamsIT {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {"JAVA_TOOL_OPTIONS=-verbose:gc", "JDK_JAVA_OPTIONS='-XX:+PrintGC -XX:+PrintGCDetails -Da=b'",
+                    "_JAVA_OPTIONS='-Xlog:gc* -verbose:class'"})
+    void keepsALogOutOfAValueAndPassesItsOptionToALockedCommand(String variable) throws Exception {
+        String[] parts = variable.split("=", 2);
+        run("export " + variable + "; kadmos get k > value; kadmos lock l -- printenv " + parts[0] + " > inherited");
+        assertThat(directory.resolve("value")).hasContent("old");
+        assertThat(directory.resolve("inherited")).hasContent(parts[1].replace("'", ""));
+    }
+
+    @Test
+    void refusesAFileOfOptionsWithAGcLog() throws Exception {
+        assertThat(run("echo -verbose:gc > options; JDK_JAVA_OPTIONS=@options kadmos get k || echo \"exit code $?\""))
+                .contains("options must not have -verbose:gc", "exit code 1");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"true | kadmos put k", "true | kadmos put k -", "kadmos put k < /dev/null"})
     void refusesEmptyInputThatIsNoFile(String command) throws Exception {
         assertThat(run(command + " || echo \"exit code $?\"")).contains("pass '' as VALUE", "exit code 2");
