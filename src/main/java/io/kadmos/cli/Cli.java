@@ -2,6 +2,7 @@ package io.kadmos.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,8 +160,17 @@ public final class Cli {
             }
         });
         // A key or value may start with @, and -hello is not -h.
-        return parser.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false).setUsageHelpWidth(HELP_WIDTH)
+        return parser.registerConverter(Path.class, Cli::path).setExpandAtFiles(false)
+                .setPosixClusteredShortOptionsAllowed(false).setUsageHelpWidth(HELP_WIDTH)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
+    }
+
+    private static Path path(String argument) {
+        try {
+            return Arguments.path(argument);
+        } catch (Failure failure) {
+            throw new CommandLine.TypeConversionException(failure.getMessage());
+        }
     }
 
     private static void execute(CommandLine selected, Terminal terminal) {

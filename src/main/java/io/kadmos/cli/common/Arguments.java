@@ -1,5 +1,7 @@
 package io.kadmos.cli.common;
 
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +11,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import picocli.CommandLine;
+
+import io.kadmos.platform.files.WorkingDirectory;
 
 /** Checks the arguments before they are parsed. */
 public final class Arguments {
@@ -25,6 +29,33 @@ public final class Arguments {
             throw Failure.usage("arguments must be valid UTF-8 without U+FFFD; set LC_ALL=C.UTF-8, or pass a binary"
                     + " value on standard input");
         }
+    }
+
+    /**
+     * The path that an argument names.
+     *
+     * @throws Failure if it is invalid, or would not be the intended one
+     */
+    public static Path path(String argument) {
+        try {
+            Path path = Path.of(argument);
+            if (argument.matches("(?s)[A-Za-z][A-Za-z0-9+.-]+://.*")) {
+                throw Failure.usage("\"" + argument + "\" must be a local path, and not a URL");
+            }
+            if (!argument.equals("-")) {
+                requireUsable(path);
+            }
+            return path;
+        } catch (InvalidPathException e) {
+            throw Failure.usage("a path must be valid: " + e.getMessage());
+        }
+    }
+
+    /** Refuses a relative path if Java would resolve it against another directory than the working directory. */
+    public static void requireUsable(Path path) {
+        WorkingDirectory.problemWith(path).ifPresent(problem -> {
+            throw Failure.usage(problem);
+        });
     }
 
     /** On Windows, Java passes a question mark for each character that the system's code page lacks. */

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.cli.common.Arguments;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
@@ -84,6 +85,7 @@ public final class InitCommand implements CliAction {
     public void run(Terminal terminal) {
         List<String> hosts = hosts("HOST", names);
         checkOptions();
+        Arguments.requireUsable(directory);
         Path cluster = directory.toAbsolutePath().normalize();
         boolean isNew = !adds && !replaces && !renews;
         if (!isNew && !ClusterFiles.isOfCluster(cluster)) {

@@ -22,6 +22,7 @@ import io.kadmos.dht.storage.StorageException;
 import io.kadmos.dht.storage.StoredMembers;
 import io.kadmos.platform.MemoryDisk;
 import io.kadmos.platform.files.OwnSecret;
+import io.kadmos.platform.files.WorkingDirectory;
 import io.kadmos.platform.rocksdb.DiskListener;
 import io.kadmos.platform.rocksdb.RocksDisk;
 import io.kadmos.platform.rocksdb.RocksLibrary;
@@ -63,6 +64,9 @@ public record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<St
 
     private static NodeStorage onDisk(KadmosSettings settings, HeapShares shares, NodeScale scale, EventLoop loop,
             RandomGenerator random, DiskListener listener) {
+        WorkingDirectory.problemWith(settings.node().dataDir()).ifPresent(problem -> {
+            throw new SettingException("kadmos.node.data-dir: " + problem);
+        });
         StorageDirectory directory = StorageDirectory.open(settings.node().dataDir(), scale.maxBallastBytes());
         try {
             String nodeName = nodeName(settings, directory.storedNodeName());
