@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,7 +34,7 @@ public final class ClientOptions {
     @Nullable String urls;
 
     @Option(names = "--token-file", paramLabel = "FILE",
-            description = "A file that contains the token. Default: the token in KADMOS_TOKEN.")
+            description = "A file with the token. Default: the token in KADMOS_TOKEN, or else KADMOS_TOKEN_FILE.")
     @Nullable Path tokenFile;
 
     @Option(names = "--ca-file", paramLabel = "FILE",
@@ -98,6 +99,8 @@ public final class ClientOptions {
         Environment environment = new Environment(terminal::variable, NAMES);
         List<String> addresses = environment.urls(urls);
         Tls tls = environment.tls(caFile, certFile, keyFile);
+        Stream.of(environment.tokenFile(tokenFile), tls.caFile(), tls.certFile(), tls.keyFile())
+                .filter(Objects::nonNull).forEach(Arguments::requireUsable);
         Exchanges exchanges = Tls.isUsedBy(addresses)
                 ? new Exchanges(new TlsFiles(tls, terminal::warn), tokens(environment), NAMES)
                 : new Exchanges(Tls.unused(), tokens(environment), NAMES);
@@ -108,18 +111,20 @@ public final class ClientOptions {
 
     /** Whether a credential is read from standard input, which leaves nothing for another reader. */
     public boolean consumesInput(Terminal terminal) {
-        Tls tls = new Environment(terminal::variable, NAMES).tls(caFile, certFile, keyFile);
-        return Stream.of(tokenFile, tls.caFile(), tls.certFile(), tls.keyFile())
+        Environment environment = new Environment(terminal::variable, NAMES);
+        Tls tls = environment.tls(caFile, certFile, keyFile);
+        return Stream.of(environment.tokenFile(tokenFile), tls.caFile(), tls.certFile(), tls.keyFile())
                 .anyMatch(file -> file != null && terminal.isInput(file)
                         && (file.startsWith("/dev/stdin") || !Files.isRegularFile(file)));
     }
 
     private Supplier<Optional<String>> tokens(Environment environment) {
-        if (tokenFile == null) {
+        Path path = environment.tokenFile(tokenFile);
+        if (path == null) {
             Optional<String> token = environment.token();
             return () -> token;
         }
-        TokenFile file = new TokenFile(tokenFile);
+        TokenFile file = new TokenFile(path);
         return () -> Optional.of(file.get());
     }
 }

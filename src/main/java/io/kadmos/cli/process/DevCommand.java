@@ -33,8 +33,8 @@ public final class DevCommand {
             """;
     private static final Pattern PORT_OPTION = Pattern.compile("--port[= ]([0-9]{1,5})");
     private static final int MAX_PORT = 65_535;
-    private static final Set<String> CREDENTIALS = Set.of("KADMOS_TOKEN", "KADMOS_CA_FILE", "KADMOS_CERT_FILE",
-            "KADMOS_KEY_FILE");
+    private static final Set<String> CREDENTIALS = Set.of("KADMOS_TOKEN", "KADMOS_TOKEN_FILE", "KADMOS_CA_FILE",
+            "KADMOS_CERT_FILE", "KADMOS_KEY_FILE");
     private static final Duration GRACE = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 

@@ -34,7 +34,7 @@ final class UnknownSettings {
     /** The variables of the command line client and of the Compose file, which may share the node's environment. */
     private static final Set<String> OF_CLIENT = Set.of("KADMOS_URL", "KADMOS_TOKEN", "KADMOS_CA_FILE",
             "KADMOS_CERT_FILE", "KADMOS_KEY_FILE", "KADMOS_FENCE", "KADMOS_LEASE", "KADMOS_ALLOW_FULL_DISKS",
-            "KADMOS_HOST", "KADMOS_CLIENT_CACHE");
+            "KADMOS_HOST", "KADMOS_CLIENT_CACHE", "KADMOS_TOKEN_FILE");
     private static final String KADMOS = "kadmos";
 
     private final SettingNames names;

@@ -44,6 +44,7 @@ final class SettingsCheckTest {
             "KADMOS_SERVICE_PORT_HTTP, 8080", "KADMOS_HEADLESS_PORT_7400_UDP_ADDR, 10.0.0.1",
             "KADMOS_PORT_8080_TCP, tcp://10.0.0.1:8080", "SERVER_SOFTWARE, apache", "SPRING_PROFILES_ACTIVE, dev",
             "OTHER_KADMOS_VARIABLE, x", "KADMOS_HOST, 0.0.0.0", "KADMOS_ALLOW_FULL_DISKS, true", "KADMOS_URL, a",
+            "KADMOS_TOKEN_FILE, a",
             "KADMOS_PEER_ADVERTISEDHOST, ''", "KADMOS_NAME, /web/kadmos", "KADMOS_ENV_LANG, C",
             "KADMOS_HTTP_AUTH_SERVICE_HOST, 10.0.0.1", "KADMOS_2_PORT_53_UDP_PROTO, udp", "SERVER_PROT, 1"})
     void takesVariablesThatAreSettingsOrAddressesOfServicesOrOfOtherPrograms(String variable, String value) {

@@ -289,6 +289,17 @@ abstract class ClientConnectionScenarios extends ClientLockScenarios {
     }
 
     @Test
+    void readsTheTokenFromTheFileInAVariableUnlessAnotherVariableHasOne() {
+        inEachLanguage(it -> {
+            String file = Files.writeString(Files.createTempFile(directory, "token", ""),
+                    cluster.environment().get("KADMOS_TOKEN")).toString();
+            assertThat(it.connect(Map.of("KADMOS_TOKEN", "", "KADMOS_TOKEN_FILE", file)).run("get", it.key("k")))
+                    .isEqualTo("absent");
+            assertThat(it.connect(Map.of("KADMOS_TOKEN_FILE", "missing")).run("get", it.key("k"))).isEqualTo("absent");
+        });
+    }
+
+    @Test
     void aMirrorSurvivesTheRotationOfItsToken() {
         inEachLanguage(it -> {
             String token = cluster.environment().get("KADMOS_TOKEN");

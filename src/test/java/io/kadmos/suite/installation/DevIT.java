@@ -25,6 +25,7 @@ final class DevIT {
             PATH=$PWD/opt/bin:$PATH
             JAVA_OPTS+=" -Djava.io.tmpdir=$PWD/tmp -Dkadmos.http.auth.mode=token"
             export KADMOS_CLUSTER_INITIALMEMBERS=a,b,c KADMOS_NODE_DATADIR=data LOGGING_FILE_NAME=node.log
+            export KADMOS_TOKEN_FILE=token
             export KADMOS_URL=real KADMOS_TOKEN=secret KADMOS_CA_FILE=ca.crt SPRING_CONFIG_IMPORT=application.yml
             cd node && echo 'server.ssl.bundle: missing' > application.yml
             """;
@@ -40,11 +41,13 @@ final class DevIT {
 
     @Test
     void runsACommandAgainstAnEmptyNodeAndReturnsItsExitCode() throws Exception {
-        assertThat(run("""
+        String script = """
                 umask 002
                 echo input | kadmos dev -- sh -ec 'kadmos lock l -- kadmos put k > /dev/null; kadmos list; kadmos get k
-                    echo "${KADMOS_TOKEN-no token}"; umask; sleep 600 & echo $! > ../pid; exit 7' || echo "status $?"
-                """).lines()).containsExactly("k", "input", "no token", "0002", "status 7");
+                    echo "${KADMOS_TOKEN-${KADMOS_TOKEN_FILE-no token}}"
+                    umask; sleep 600 & echo $! > ../pid; exit 7' || echo "status $?"
+                """;
+        assertThat(run(script).lines()).containsExactly("k", "input", "no token", "0002", "status 7");
         assertTheChildHasEnded();
     }
 

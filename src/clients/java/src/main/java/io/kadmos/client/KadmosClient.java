@@ -101,9 +101,9 @@ public final class KadmosClient implements AutoCloseable {
     }
 
     /**
-     * Begins a client with the variables of the command line: {@code KADMOS_URL}, {@code KADMOS_TOKEN},
-     * {@code KADMOS_CA_FILE}, {@code KADMOS_CERT_FILE} and {@code KADMOS_KEY_FILE}. Each is optional, and the default
-     * URL is {@code http://localhost:8080}. The files are read again when they change.
+     * Begins a client with the variables of the command line: {@code KADMOS_URL}, {@code KADMOS_TOKEN} or
+     * {@code KADMOS_TOKEN_FILE}, {@code KADMOS_CA_FILE}, {@code KADMOS_CERT_FILE} and {@code KADMOS_KEY_FILE}. Each is
+     * optional, and the default URL is {@code http://localhost:8080}. The files are read again when they change.
      *
      * @throws IllegalArgumentException if a variable is malformed, or its file cannot be used
      */
@@ -118,6 +118,7 @@ public final class KadmosClient implements AutoCloseable {
         return configuring(() -> {
             Builder builder = new Builder(environment.urls(null), VARIABLES);
             environment.token().ifPresent(token -> builder.token(() -> token));
+            Optional.ofNullable(environment.tokenFile(null)).map(TokenFile::new).ifPresent(builder::token);
             Tls tls = environment.tls(null, null, null);
             if (Tls.isUsedBy(builder.urls) && !tls.isEmpty()) {
                 builder.tls = new TlsFiles(tls, warning -> LOG.log(Logger.Level.WARNING, warning));
@@ -245,8 +246,7 @@ public final class KadmosClient implements AutoCloseable {
 
     /**
      * Runs operations atomically and at most once, and returns their results in the same order. Gets alone read one
-     * consistent state. A transaction has at most 128 keys, 64 KiB per value and 512 KiB in total, and writes each key
-     * at most once.
+     * consistent state. A transaction has at most 128 keys and 512 KiB in total, and writes each key at most once.
      *
      * @throws KadmosException with status 412 if a check or the condition of a write does not hold before the first
      *     operation; no operation is applied then

@@ -2,6 +2,7 @@ package io.kadmos.client.internal;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,11 @@ public record Environment(Function<String, Optional<String>> variables, OptionNa
         return variables.apply("KADMOS_TOKEN").map(token -> TokenFile.checked(token, "KADMOS_TOKEN"));
     }
 
+    /** The file with the token, if there is one. {@code KADMOS_TOKEN} overrides {@code KADMOS_TOKEN_FILE}. */
+    public @Nullable Path tokenFile(@Nullable Path option) {
+        return variables.apply("KADMOS_TOKEN").isPresent() ? option : file(option, "KADMOS_TOKEN_FILE");
+    }
+
     /** The PEM files, which are not read yet. */
     public Tls tls(@Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile) {
         return new Tls(file(caFile, "KADMOS_CA_FILE"), file(certFile, "KADMOS_CERT_FILE"),
@@ -40,7 +46,11 @@ public record Environment(Function<String, Optional<String>> variables, OptionNa
     }
 
     private @Nullable Path file(@Nullable Path option, String variable) {
-        return option != null ? option : variables.apply(variable).map(Path::of).orElse(null);
+        try {
+            return option != null ? option : variables.apply(variable).map(Path::of).orElse(null);
+        } catch (InvalidPathException e) {
+            throw ClientFailure.invalid(variable + " must be a valid path in this locale: " + e.getReason());
+        }
     }
 
     /** Returns the URL without a final slash. It may have a path, under which a proxy serves the API. */
