@@ -14,6 +14,8 @@ import io.kadmos.access.AccessToken;
 import io.kadmos.access.Authenticator;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.ValueLimit;
 
 /** {@code /auth/}: explains a token, and exchanges an issuer's token for a session. */
 @RestController
@@ -24,17 +26,25 @@ final class AuthController {
 
     private final TokenAuthorization authorization;
     private final Optional<Authenticator> authenticator;
+    private final LimitsView limits;
 
-    AuthController(TokenAuthorization authorization, Optional<Authenticator> authenticator) {
+    AuthController(TokenAuthorization authorization, Optional<Authenticator> authenticator, GatewaySettings settings,
+            ValueLimit valueLimit) {
         this.authorization = authorization;
         this.authenticator = authenticator;
+        this.limits = new LimitsView(settings.maxKeyBytes(), valueLimit.bytes());
     }
 
     record RuleView(String prefix, List<String> allow) {}
 
+    /** Lets a dry run check sizes without the permission to write. */
+    record LimitsView(int keyBytes, long valueBytes) {}
+
     @GetMapping(WHOAMI)
     Map<String, Object> whoami(HttpServletRequest request) {
-        return view(authorization.principal(request).token());
+        Map<String, Object> members = view(authorization.principal(request).token());
+        members.put("limits", limits);
+        return members;
     }
 
     @PostMapping(SESSION)
