@@ -246,11 +246,11 @@ final class RevertGapsIT {
 
     @Test
     void refusesARevertWhoseOwnCopiesCouldTrimTheValuesThatItRestores() throws InterruptedException {
-        keepHistory("full/", "keep: 1d, max-size: 1200kB");
+        keepHistory("full/", "keep: 1d, max-size: 1320kB");
         List<String> keys = IntStream.range(0, 5).mapToObj(i -> "full/" + i).toList();
-        keys.forEach(key -> node.put(key, "1".repeat(100_000)));
+        keys.forEach(key -> node.put(key, "1".repeat(110_000))); // too much for one transaction
         Instant first = moment();
-        List.of("2", "3").forEach(digit -> keys.forEach(key -> node.put(key, digit.repeat(100_000))));
+        List.of("2", "3").forEach(digit -> keys.forEach(key -> node.put(key, digit.repeat(110_000))));
 
         assertFails(revert("full/", first), 1, "nothing was changed", "max-size must be at least");
         assertThat(node.list("old/full/")).hasSize(10);

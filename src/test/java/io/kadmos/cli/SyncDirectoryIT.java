@@ -6,6 +6,7 @@ import static io.kadmos.cli.SyncFixture.write;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,8 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -86,8 +90,47 @@ final class SyncDirectoryIT {
     @Test
     void refusesALinkInASourceUnlessItIsExcluded() throws IOException {
         Files.createSymbolicLink(directory.resolve("link"), write(directory, "file", "1"));
-        assertFails(node.run("sync", directory, "kv:links/"), 1, "link (a symbolic link)");
+        assertFails(node.run("sync", directory, "kv:links/"), 1, "link (a symbolic link)", "--copy-links");
         assertThat(node.run("sync", directory, "kv:links/", "--exclude=link").succeeded()).isEqualTo("added file\n");
+    }
+
+    @Test
+    void followsOnlyTheLinksThatStayInsideTheSource() throws IOException {
+        Path source = directory.resolve("source");
+        write(source, "common/a", "1");
+        write(source, ".git/config", "token");
+        Files.createSymbolicLink(source.resolve("file"), Path.of("common/a"));
+        Files.createSymbolicLink(source.resolve("folder"), Path.of("common"));
+        node.run("sync", source, "kv:inside/", "--copy-links").succeeded();
+        assertThat(node.values("inside/")).isEqualTo(Map.of("common/a", "1", "file", "1", "folder/a", "1"));
+
+        write(directory, "secret", "2");
+        Map<String, String> links = Map.of("out", "../secret", "up", "..", "git", ".git/config", "loop", ".", "gone",
+                "x");
+        for (String name : links.keySet()) {
+            Files.createSymbolicLink(source.resolve(name), Path.of(links.get(name)));
+        }
+        assertFails(node.run("sync", source, "kv:inside/", "--copy-links"), 1,
+                links.keySet().stream().map(name -> name + " (a l").toArray(String[]::new));
+    }
+
+    @Test
+    void publishesAConfigMapVolumeWithoutItsInternalFolders() throws IOException {
+        write(directory, "..2027_01_15/app.yaml", "1");
+        Files.createSymbolicLink(directory.resolve("..data"), Path.of("..2027_01_15"));
+        Files.createSymbolicLink(directory.resolve("app.yaml"), Path.of("..data/app.yaml"));
+
+        assertFails(node.run("sync", directory, "kv:volume/"), 1, directory.resolve("..data") + " as the source");
+        node.run("sync", directory.resolve("..data"), "kv:volume/").succeeded();
+        assertThat(node.run("sync", directory, "kv:volume/", "--copy-links").succeeded()).isEmpty();
+    }
+
+    @Test
+    void writesNamesThatDifferOnlyInCase() throws IOException {
+        List.of("App.yaml", "app.yaml", "Conf/a", "conf/a").forEach(name -> node.put("cased/" + name, name));
+        assumeTrue(Files.notExists(write(directory, "probe/a", "").resolveSibling("A")), "needs names with a case");
+        node.run("sync", "kv:cased/", directory, "--delete").succeeded();
+        assertThat(files(directory)).isEqualTo(node.values("cased/"));
     }
 
     @Test
@@ -134,7 +177,7 @@ final class SyncDirectoryIT {
                     List.of("sync", "kv:followed/", target.toString(), "--delete", "--follow", "--url", proxy.url(),
                             "--",
                             "sh", "-c", "cd \"$0\" && { mkdir ../in && cat a && sleep 0.1 && cat b && rmdir ../in;"
-                                    + " echo; } >> ../log 2>&1; exit 1",
+                                    + " echo; } >> ../log 2>&1",
                             target.toString()),
                     new Terminal(InputStream.nullInputStream(), OutputStream.nullOutputStream(), err,
                             node.environment("admin"), false)));
@@ -163,6 +206,43 @@ final class SyncDirectoryIT {
             }
         }
         assertThat(Files.readAllLines(log)).doesNotHaveDuplicates().allMatch(line -> line.matches("(\\d)\\1"));
+    }
+
+    @Test
+    void runsTheCommandAtTheStartAndRepeatsItUntilItSucceeds() throws Exception {
+        node.put("repeated/a", "1");
+        Path target = directory.resolve("target");
+        node.run("sync", "kv:repeated/", target).succeeded();
+        try (Follower follower = new Follower(node.environment("admin"), "kv:repeated/", target,
+                "cat a; echo; [ $(wc -l < ../target.log) -ge 3 ]")) {
+            await().atMost(TIMEOUT).until(() -> follower.lines().size() == 3);
+            node.put("repeated/a", "2");
+            await().atMost(TIMEOUT).until(() -> follower.lines().contains("2"));
+            assertThat(follower.lines()).containsExactly("1", "1", "1", "2");
+            assertThat(follower.warnings()).contains("again in 1 s", "again in 2 s").doesNotContain("again in 4 s");
+        }
+    }
+
+    /** The proxy deletes a key before each read, so no pause depends on the speed of the machine. */
+    @Test
+    void skipsTheStatesOfADeletion() throws Exception {
+        Queue<String> doomed = new ConcurrentLinkedQueue<>(List.of("b", "c", "d"));
+        List.of("a", "b", "c", "d").forEach(name -> node.put("shrinking/" + name, name));
+        try (FaultyProxy proxy = node.proxy()) {
+            proxy.use(exchange -> {
+                if (exchange.is("snapshot") && !doomed.isEmpty()) {
+                    node.delete("shrinking/" + doomed.remove());
+                }
+                exchange.forward();
+            });
+            Map<String, String> variables = new HashMap<>(node.environment("admin"));
+            variables.put("KADMOS_URL", proxy.url());
+            try (Follower follower = new Follower(variables, "kv:shrinking/", directory.resolve("target"),
+                    "cat *; echo")) {
+                await().atMost(TIMEOUT).until(() -> !follower.lines().isEmpty());
+                assertThat(follower.lines()).containsExactly("a");
+            }
+        }
     }
 
     private void publish(int state) throws IOException {

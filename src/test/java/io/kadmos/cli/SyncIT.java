@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -95,6 +96,32 @@ final class SyncIT {
     }
 
     @Test
+    void keepsAKeyWhoseFileIsInAnExcludedFolder() throws IOException {
+        write(directory, "conf/app.yaml", "1");
+        write(directory, "top.yaml", "1");
+        node.run("sync", directory, "kv:both/").succeeded();
+        assertThat(node.run("sync", directory, "kv:both/", "--delete", "--exclude=*[^l]").succeeded()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sh, text/x-shellscript", "mjs, text/javascript", "woff2, font/woff2", "ico, image/vnd.microsoft.icon",
+            "avif, image/avif"})
+    void knowsTheTypeOfAnExtension(String extension, String type) throws IOException {
+        write(directory, "a." + extension, "1");
+        node.run("sync", directory, "kv:" + extension + "/").succeeded();
+        assertThat(node.list(extension + "/").getFirst().text("contentType")).isEqualTo(type);
+    }
+
+    @Test
+    void readsTheTokenFromTheFileInAVariable() throws IOException {
+        Map<String, String> variables = new HashMap<>(node.environment("partial"));
+        variables.put("KADMOS_TOKEN_FILE", write(directory, "token", "the-token-of-blind\r\n").toString());
+        assertThat(Invocation.of(variables, "whoami").succeeded()).contains("partial");
+        variables.put("KADMOS_TOKEN", "");
+        assertThat(Invocation.of(variables, "whoami").succeeded()).contains("blind");
+    }
+
+    @Test
     void refusesAnEmptyMissingOrPartlyReadableSource() throws IOException {
         node.put("partial/a/1", "1");
         node.put("partial/b/1", "1");
@@ -130,20 +157,21 @@ final class SyncIT {
     @ValueSource(
             strings = {"a|b", "kv:a|b", "kv:|b", "kv:/|b", "kv:a//|b", "kv:a/|", "/|kv:a/|--dry-run", "kv:a/|kv:a/b/",
                     "a|b|kv:a/", "a|kv:a/|--follow", "kv:a/|--follow|--|true|x", "kv:a/|b|--|true", "kv:a/|b|--mode=rw",
-                    "kv:a/|b|--exclude=", "kv:a/|b|--follow|--dry-run"})
+                    "kv:a/|b|--exclude=", "kv:a/|b|--exclude=[a", "kv:a/|http://host/kv/copy/", "kv:a/|KV:b/",
+                    "host:b|kv:a/", "kv:a/|b|--copy-links", "kv:a/|b|--follow|--dry-run"})
     void rejectsMistakenArguments(String arguments) {
         assertFails(node.run((Object[]) ("sync|" + arguments).split("\\|", -1)), 2, "Error");
     }
 
     @ParameterizedTest
-    @CsvSource({"129, 1, 128 keys", "2, 65537, 64 KiB", "9, 65536, 512 KiB"})
+    @CsvSource({"129, 1, 128 keys", "2, 262130, 512 KiB", "9, 65536, 512 KiB"})
     void needsBatchesBeyondALimitOfATransaction(int count, int bytes, String limit) throws IOException {
         for (int i = 0; i < count; i++) {
             write(directory, "f" + i, "x".repeat(bytes));
         }
         String prefix = "limit" + count + "/";
         assertFails(node.run("sync", directory, "kv:" + prefix), 1, limit, "0 removed", "--no-atomic");
-        assertFails(node.run("sync", directory, "kv:" + prefix, "--dry-run"), 0, limit, "--no-atomic");
+        assertFails(node.run("sync", directory, "kv:" + prefix, "--dry-run"), 1, limit, "--no-atomic");
         assertThat(node.list(prefix)).isEmpty();
         node.run("sync", directory, "kv:" + prefix, "--no-atomic").succeeded();
         assertThat(node.list(prefix)).hasSize(count);
@@ -224,6 +252,7 @@ final class SyncIT {
 
         assertFails(node.run("sync", directory, "kv:once/"), 1, "once/a", "write-once");
         assertThat(node.values("once/")).isEqualTo(Map.of("a", "1"));
+        write(directory, "b", "2".repeat(600_000));
         assertFails(node.run("sync", directory, "kv:once/", "--no-atomic"), 1, "after 1 of 2", "remove the cause",
                 "once/a");
     }
@@ -254,12 +283,13 @@ final class SyncIT {
 
     @ParameterizedTest
     @CsvSource({"1, a, --delete, another writer has changed", "2, a, --delete, nothing was changed",
-            "2, a, --no-atomic, stopped after 1 of 2", "2, other, --delete, interfered with: other"})
+            "2, a, --no-atomic, stopped after 0 of 2",
+            "130, a, --no-atomic, stopped after 127 of 130", "2, other, --delete, interfered with: other"})
     void reportsAnotherWriterAndKeepsItsValue(int count, String name, String option, String message)
             throws IOException {
         String prefix = "raced/" + count + name + option + "/";
-        for (String file : List.of("a", "b").subList(0, count)) {
-            write(directory, file, "mine");
+        for (int i = 0; i < count; i++) {
+            write(directory, i == 0 ? "a" : "b" + i, "mine");
         }
         try (FaultyProxy proxy = node.proxy()) {
             proxy.use(exchange -> {
@@ -274,7 +304,7 @@ final class SyncIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, --delete", "2, --delete", "2, --no-atomic"})
+    @CsvSource({"1, --delete", "2, --delete", "2, --no-atomic", "130, --no-atomic"})
     void appliesAWriteOnceIfItsResponseIsLostOrItsCopyIsLate(int count, String option) throws IOException {
         String prefix = "lost/" + count + option + "/";
         for (int i = 0; i < count; i++) {

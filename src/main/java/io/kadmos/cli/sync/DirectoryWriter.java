@@ -2,21 +2,28 @@ package io.kadmos.cli.sync;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.kadmos.cli.common.Failure;
@@ -24,49 +31,52 @@ import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.sync.SyncSide.Change;
 
 /**
- * Applies one list of changes to a directory. It first downloads all new contents into temporary files, so that an
- * outage or a full disk leaves every file as it was, and only then deletes and renames.
+ * Applies one list of changes to a directory. It first downloads all new contents into temporary files and flushes
+ * them, so that an outage, a full disk or a power failure leaves every file whole, and only then deletes and renames.
  */
 final class DirectoryWriter {
 
-    /** The names of the temporary files, which no command treats as content. */
+    /** The names of the temporary folders, which no command treats as content. */
     static final String TEMPORARY_NAME = "\\.kadmos-[0-9]+\\.tmp";
 
-    private static final int OWNER = 0b111_000_000;
-    private static final int READABLE = 0b100_100_100;
+    /** Concurrent flushes share the commits of the file system's journal. */
+    private static final int MAX_CONCURRENT_FLUSHES = 32;
 
     private final Path root;
-    private final int mode;
+    private final FilePermissions permissions;
     private final Terminal terminal;
-    private final boolean hasModes;
-    /** The temporary file of each name. A signal deletes them on another thread. */
-    private final Map<String, Path> staged = new ConcurrentHashMap<>();
+    /** The temporary file of each name, and the temporary folder inside each folder. A signal deletes them. */
+    private final Map<String, Path> staged = new HashMap<>();
+    private final Map<Path, Path> temporaryFolders = new HashMap<>();
+    private final Set<Path> changedFolders = new HashSet<>();
+    /** The entries of the folders above new files, as the file system spells them. */
+    private final Map<Path, Set<Path>> entries = new HashMap<>();
     private boolean isDiscarded;
 
-    DirectoryWriter(Path directory, int mode, Terminal terminal) throws IOException {
-        this.mode = mode;
+    DirectoryWriter(Path directory, FilePermissions permissions, Terminal terminal) throws IOException {
+        this.permissions = permissions;
         this.terminal = terminal;
-        this.hasModes = directory.getFileSystem().supportedFileAttributeViews().contains("unix");
         createFolder(directory.toAbsolutePath());
         this.root = directory.toRealPath();
     }
 
+    /** Only this user can enter the folder, so nobody can open a file in it before the file has its permissions. */
+    static Path createTemporaryFolder(Path parent) throws IOException {
+        Path folder = parent.resolve(".kadmos-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE) + ".tmp");
+        return FilePermissions.HAS_MODES
+                ? Files.createDirectory(folder,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
+                : Files.createDirectory(folder);
+    }
+
+    /** Once all files have changed, nothing fails, so that the caller always learns of the new state. */
     Map<String, String> apply(List<Change> changes) throws IOException {
         Thread cleanup = new Thread(this::discardStaged);
         Runtime.getRuntime().addShutdownHook(cleanup);
+        Map<String, String> versions;
         try {
-            for (Change change : changes) {
-                if (change.wanted() != null) {
-                    stage(change, change.wanted());
-                    terminal.progress((double) staged.size() / changes.size(), staged.size() + " files downloaded");
-                }
-            }
-            for (Change change : changes) {
-                if (change.present() instanceof FileItem file) {
-                    file.requireUnchanged();
-                }
-            }
-            return commit(changes);
+            stageAll(changes);
+            versions = commit(changes);
         } finally {
             discardStaged();
             try {
@@ -74,12 +84,23 @@ final class DirectoryWriter {
             } catch (IllegalStateException _) { // a signal is already ending the process
             }
         }
+        changes.stream().filter(change -> change.wanted() == null).map(change -> Names.parent(pathOf(change)))
+                .distinct().forEach(this::deleteEmptyFolders);
+        if (FilePermissions.HAS_MODES) { // on Windows, Java cannot open a folder
+            flush(changedFolders.stream().filter(Files::isDirectory).toList(), StandardOpenOption.READ).ifPresent(
+                    failure -> terminal.warn(failure.getMessage() + "; a power failure can undo the changes"));
+        }
+        return versions;
+    }
+
+    private Path pathOf(Change change) {
+        return Names.pathOf(root, change.name());
     }
 
     /** A signal during the renames waits for their end. */
     private synchronized void discardStaged() {
         isDiscarded = true;
-        for (Path file : staged.values()) {
+        for (Path file : Stream.concat(staged.values().stream(), temporaryFolders.values().stream()).toList()) {
             try {
                 Files.deleteIfExists(file);
             } catch (IOException e) {
@@ -88,92 +109,121 @@ final class DirectoryWriter {
         }
     }
 
-    /** The temporary file is in the nearest folder that exists, because a rename cannot leave its file system. */
-    private void stage(Change change, SyncItem wanted) throws IOException {
-        Path target = DirectorySide.pathOf(root, change.name());
-        try (InputStream in = wanted.open()) {
-            Path file = Files.createTempFile(nearestFolder(target), ".kadmos-", ".tmp");
-            staged.put(change.name(), file);
-            try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-                in.transferTo(Channels.newOutputStream(out));
-                if (change.present() != null) { // a crash must leave the old or the new content
-                    out.force(true);
-                }
-            }
-            if (hasModes && change.present() != null) {
-                copyOwnerAndMode(target, file);
-            } else if (hasModes) {
-                Files.setAttribute(file, "unix:mode", mode);
-            }
-        } catch (IOException e) {
-            throw Failure.cannot("write " + target + ", so nothing was changed", e);
+    private void requireNoSignal() {
+        if (isDiscarded) {
+            throw new Failure("interrupted; nothing was changed");
         }
+    }
+
+    private void stageAll(List<Change> changes) throws IOException {
+        for (Change change : changes) {
+            if (change.wanted() != null) {
+                try (InputStream in = change.wanted().open();
+                        OutputStream out = Files.newOutputStream(createStaged(change), StandardOpenOption.WRITE,
+                                StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS)) {
+                    in.transferTo(out);
+                } catch (IOException e) {
+                    throw Failure.cannot("write " + pathOf(change) + ", so nothing was changed", e);
+                }
+                terminal.progress((double) staged.size() / changes.size(), staged.size() + " files downloaded");
+            }
+        }
+        flush(staged.values(), StandardOpenOption.WRITE).ifPresent(failure -> {
+            throw new Failure("nothing was changed: " + failure.getMessage());
+        });
+        for (Change change : changes) {
+            if (change.present() instanceof FileItem file) {
+                file.requireUnchanged();
+            }
+            Path file = staged.get(change.name());
+            if (file != null) {
+                permissions.finish(file, pathOf(change), change.present() != null);
+            }
+        }
+    }
+
+    /** The temporary file is below the nearest folder that exists, because a rename cannot leave its file system. */
+    private synchronized Path createStaged(Change change) throws IOException {
+        requireNoSignal();
+        Path folder = nearestFolder(pathOf(change));
+        if (!temporaryFolders.containsKey(folder)) {
+            temporaryFolders.put(folder, createTemporaryFolder(folder));
+        }
+        Path file = Objects.requireNonNull(temporaryFolders.get(folder)).resolve(String.valueOf(staged.size()));
+        staged.put(change.name(), file);
+        if (change.present() instanceof FileItem old) {
+            old.requireUnchanged();
+            permissions.createReplacement(old.path(), file);
+            return file;
+        }
+        return Files.createFile(file);
+    }
+
+    /** Writes files or folders to the disk, and returns the first failure. */
+    private static Optional<Failure> flush(Collection<Path> paths, StandardOpenOption access) {
+        return paths.stream().gather(Gatherers.mapConcurrent(MAX_CONCURRENT_FLUSHES, path -> {
+            try (FileChannel channel = FileChannel.open(path, access)) {
+                channel.force(true);
+                return Optional.<Failure>empty();
+            } catch (IOException e) {
+                return Optional.of(Failure.cannot("flush " + path, e));
+            }
+        })).flatMap(Optional::stream).findFirst();
     }
 
     /** Also verifies that the path stays inside the directory, in case a link has appeared since the scan. */
     private Path nearestFolder(Path target) throws IOException {
-        Path folder = parent(target);
-        while (!Files.isDirectory(folder)) {
-            folder = parent(folder);
-        }
+        Path folder = Names.nearestFolder(target);
         if (!folder.toRealPath().startsWith(root)) {
             throw new Failure(target + " must be inside the directory, and must not lead through a symbolic link");
         }
         return folder;
     }
 
-    private static Path parent(Path path) {
-        return Objects.requireNonNull(path.getParent());
-    }
-
-    private void copyOwnerAndMode(Path from, Path to) throws IOException {
-        Map<String, Object> old = Files.readAttributes(from, "unix:mode,uid,gid", LinkOption.NOFOLLOW_LINKS);
-        for (String id : List.of("gid", "uid")) {
-            try {
-                if (!Files.getAttribute(to, "unix:" + id).equals(old.get(id))) {
-                    Files.setAttribute(to, "unix:" + id, old.get(id), LinkOption.NOFOLLOW_LINKS);
-                }
-            } catch (FileSystemException e) {
-                terminal.warn("cannot keep the " + id + " of " + from + ": " + e.getReason());
-            }
-        }
-        Files.setAttribute(to, "unix:mode", old.get("mode"));
-    }
-
     /** Deletes come first, because a file may give way to a folder of the same name. */
-    private synchronized Map<String, String> commit(List<Change> changes) throws IOException {
-        if (isDiscarded) {
-            throw new Failure("interrupted; nothing was changed");
-        }
-        List<Path> removed = changes.stream().filter(change -> change.wanted() == null)
-                .map(change -> DirectorySide.pathOf(root, change.name())).toList();
-        for (Path file : removed) {
-            Files.delete(nearestFolder(file).resolve(file.getFileName()));
-        }
+    private synchronized Map<String, String> commit(List<Change> changes) {
+        requireNoSignal();
         Map<String, String> versions = new HashMap<>();
-        for (Change change : changes) {
-            Path file = staged.get(change.name());
-            if (file != null) {
-                Path target = DirectorySide.pathOf(root, change.name());
-                if (change.present() == null) {
-                    makeRoom(target);
+        List<String> removed = new ArrayList<>();
+        for (Change change : changes.stream().sorted(Comparator.comparing(each -> each.wanted() != null)).toList()) {
+            Path target = pathOf(change);
+            try {
+                if (change.wanted() == null) {
+                    Files.delete(nearestFolder(target).resolve(target.getFileName()));
+                    removed.add(change.name());
+                } else {
+                    versions.put(change.name(), rename(change, target));
                 }
-                versions.put(change.name(), FileItem.of(file).version());
-                Files.move(file, nearestFolder(target).resolve(target.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-                staged.remove(change.name());
+                changedFolders.add(Names.parent(target));
+            } catch (IOException | Failure e) {
+                Failure failure = e instanceof IOException cause
+                        ? Failure.cannot((change.wanted() == null ? "delete " : "write ") + target, cause)
+                        : (Failure) e;
+                throw versions.isEmpty() && removed.isEmpty()
+                        ? new Failure(Failure.exitCode(failure), "nothing was changed: " + failure.getMessage())
+                        : new MixedDirectory(failure.getMessage(), versions.keySet().stream().sorted().toList(),
+                                removed);
             }
-        }
-        for (Path file : removed) {
-            deleteEmptyFolders(parent(file));
         }
         return versions;
     }
 
+    /** Returns the version of the new file. */
+    private String rename(Change change, Path target) throws IOException {
+        if (change.present() == null) {
+            makeRoom(target);
+        }
+        Path file = Objects.requireNonNull(staged.get(change.name()));
+        String version = FileItem.of(file).version();
+        Files.move(file, nearestFolder(target).resolve(target.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        staged.remove(change.name());
+        return version;
+    }
+
     /** Creates the folders above a new file, and deletes empty folders in its place. */
     private void makeRoom(Path target) throws IOException {
-        if (!nearestFolder(target).equals(parent(target))) {
-            createFolder(parent(target));
-        }
+        correctSpelling(nearestFolder(target));
+        createFolder(Names.parent(target));
         if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
@@ -188,24 +238,51 @@ final class DirectoryWriter {
         }
     }
 
-    /** Creates a folder and its missing parents, with execute permission wherever the files have read permission. */
-    private void createFolder(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            createFolder(parent(folder));
-            Files.createDirectory(folder);
-            if (hasModes) {
-                Files.setAttribute(folder, "unix:mode", OWNER | mode | (mode & READABLE) >> 2);
+    /**
+     * Renames a folder, and those above it, if a file system that ignores case knows it by another spelling. No file
+     * stays in such a folder, because {@link NameCollisions} would have refused the sync.
+     */
+    private void correctSpelling(Path folder) throws IOException {
+        if (folder.equals(root)) {
+            return;
+        }
+        Path parent = Names.parent(folder);
+        correctSpelling(parent);
+        if (!entries.containsKey(parent)) {
+            try (Stream<Path> listed = Files.list(parent)) {
+                entries.put(parent, listed.collect(Collectors.toCollection(HashSet::new)));
             }
+        }
+        if (Objects.requireNonNull(entries.get(parent)).add(folder)) {
+            Path aside = createTemporaryFolder(parent);
+            Files.delete(aside);
+            Files.move(folder, aside, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(aside, folder, StandardCopyOption.ATOMIC_MOVE);
+            changedFolders.add(parent);
         }
     }
 
-    private void deleteEmptyFolders(Path innermost) throws IOException {
+    private void createFolder(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Path parent = Names.parent(folder);
+            createFolder(parent);
+            permissions.createFolder(folder);
+            changedFolders.add(parent);
+            Optional.ofNullable(entries.get(parent)).ifPresent(known -> known.add(folder));
+        }
+    }
+
+    private void deleteEmptyFolders(Path folder) {
+        if (folder.equals(root) || !Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
         try {
-            for (Path folder = innermost; !folder.equals(root)
-                    && Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS); folder = parent(folder)) {
-                Files.delete(folder);
-            }
+            Files.delete(folder);
+            changedFolders.add(Names.parent(folder));
+            deleteEmptyFolders(Names.parent(folder));
         } catch (DirectoryNotEmptyException _) { // this folder and those above it are still in use
+        } catch (IOException e) {
+            terminal.warn(Failure.cannot("delete the folder " + folder, e).getMessage());
         }
     }
 }

@@ -1,17 +1,18 @@
 package io.kadmos.cli.sync;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.cli.sync.SyncSide.State;
 import io.kadmos.client.internal.ChangeStream;
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
@@ -23,7 +24,6 @@ import io.kadmos.format.Json;
  */
 final class FollowLoop implements ChangeStream.Listener {
 
-    private static final int CANNOT_START = 127;
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
     /** After this time without an event, a sync undoes local edits. */
@@ -31,37 +31,44 @@ final class FollowLoop implements ChangeStream.Listener {
 
     private final Nodes nodes;
     private final String prefix;
-    private final List<String> program;
+    private final ReloadCommand command;
     private final Terminal terminal;
+    private final Settling settling = new Settling();
     private final Semaphore events = new Semaphore(0);
     private volatile @Nullable ClientFailure streamFailure;
     private boolean hasSynced;
-    private boolean isProgramDue;
     private String lastWarning = "";
+
+    /** Gives the directory a state. */
+    interface Sync {
+
+        /** Calls {@code afterWriting} as soon as all files have changed. */
+        void apply(State wanted, Runnable afterWriting);
+    }
 
     FollowLoop(Nodes nodes, String prefix, List<String> program, Terminal terminal) {
         this.nodes = nodes;
         this.prefix = prefix;
-        this.program = program;
+        this.command = new ReloadCommand(program, terminal);
         this.terminal = terminal;
     }
 
-    /** Ends only with a failure. The sync calls its argument when it has changed files. */
-    void run(Consumer<Runnable> sync) {
+    /** Ends only with a failure. */
+    void run(Supplier<State> source, Sync sync) {
         Thread stream = Thread.ofPlatform().daemon().start(this::watch);
         try {
             events.acquire(); // a sync before the stream has begun could miss a change
+            Deadline nextRead = Deadline.after(Duration.ZERO);
             while (streamFailure == null) {
-                events.drainPermits();
-                boolean hasSucceeded = attempt(sync);
-                if (hasSucceeded && isProgramDue && !program.isEmpty()) {
-                    isProgramDue = false;
-                    runProgram();
+                if (nextRead.hasPassed()) {
+                    events.drainPermits();
+                    nextRead = Deadline.after(attempt(source, sync));
                 }
+                command.runIfDue();
                 Nodes.pause(MIN_PAUSE);
-                if (streamFailure == null) {
-                    var _ = events.tryAcquire((hasSucceeded ? MAX_PAUSE : RETRY_PAUSE).toMillis(),
-                            TimeUnit.MILLISECONDS);
+                if (streamFailure == null && events.tryAcquire(nextRead.orEarlier(command.due()).remaining().toNanos(),
+                        TimeUnit.NANOSECONDS)) {
+                    nextRead = Deadline.after(Duration.ZERO);
                 }
             }
             throw streamFailure;
@@ -72,39 +79,43 @@ final class FollowLoop implements ChangeStream.Listener {
         }
     }
 
-    /** Only a mistake at the start ends the command. An empty prefix or a concurrent write is no mistake. */
-    private boolean attempt(Consumer<Runnable> sync) {
+    /**
+     * Reads the prefix, applies its state if that has settled, and returns the time until the next read. Only a mistake
+     * at the start ends the command. An empty prefix or a concurrent write is no mistake.
+     */
+    private Duration attempt(Supplier<State> source, Sync sync) {
         try {
-            sync.accept(() -> isProgramDue = true);
-            hasSynced = true;
+            Duration began = Duration.ofNanos(System.nanoTime());
+            State state = source.get();
+            Duration wait = settling.waitAfter(state, began, Duration.ofNanos(System.nanoTime()));
+            if (wait.isPositive()) {
+                return wait;
+            }
+            sync.apply(state, () -> synced(true));
+            synced(false);
             lastWarning = "";
-            return true;
+            return MAX_PAUSE;
         } catch (ClientFailure failure) {
             nodes.requireActive();
             int code = Failure.exitCode(failure);
             if (!hasSynced && code != Failure.NOT_FOUND && code != Failure.CONDITION_FAILED) {
                 throw failure;
             }
+            if (failure instanceof MixedDirectory) {
+                command.mixed();
+            }
             if (!failure.getMessage().equals(lastWarning)) {
                 lastWarning = failure.getMessage();
-                terminal.warn(lastWarning + "; retrying");
+                terminal.warn(lastWarning.replaceFirst("\\.$", "") + "; retrying");
             }
-            return false;
+            return RETRY_PAUSE;
         }
     }
 
-    private void runProgram() throws InterruptedException {
-        try {
-            Process process = new ProcessBuilder(program).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE)
-                    .start();
-            process.getOutputStream().close();
-            if (process.waitFor() != 0) {
-                terminal.warn(program.getFirst() + " has exited with " + process.exitValue()
-                        + ", and runs again after the next change");
-            }
-        } catch (IOException e) {
-            throw new Failure(CANNOT_START, "the files have changed, but the command did not run: " + e.getMessage());
-        }
+    private void synced(boolean hasChanged) {
+        hasSynced = true;
+        settling.applied();
+        command.synced(hasChanged);
     }
 
     private void watch() {

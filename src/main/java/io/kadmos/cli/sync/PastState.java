@@ -123,7 +123,7 @@ final class PastState {
             throw new Failure("nothing was changed, because the copies of the present values could push earlier values"
                     + " out of the history before they are restored. Its max-size must be at least "
                     + Math.ceilDiv(needed, 1 << 10) + "KiB"
-                    + ", or the changes must fit into one transaction, without --no-atomic");
+                    + ", or the changes must fit into one transaction");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.kadmos.cli.sync;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -28,12 +27,17 @@ final class PrefixSide implements SyncSide {
     /** Further values of one state are kept only as digests, and are read again if they have to be copied. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(3);
+    /** The limits of a node that does not state its own. */
+    private static final int MAX_KEY_BYTES = 512;
+    private static final int MAX_VALUE_BYTES = 1 << 30;
 
     private final Nodes nodes;
     private final String prefix;
     private final Predicate<String> isExcluded;
     private final SyncOptions options;
     private final Terminal terminal;
+    private final Map<String, Boolean> histories = new HashMap<>();
+    private final TransactionLimits limits;
     private @Nullable String date;
     private Instant dateReceivedAt = Instant.EPOCH;
 
@@ -43,20 +47,32 @@ final class PrefixSide implements SyncSide {
         this.isExcluded = isExcluded;
         this.options = options;
         this.terminal = terminal;
+        this.limits = new TransactionLimits(prefix, this::hasHistory);
     }
 
     /** Whether the token may read every key with a prefix. A listing silently omits the others. */
     static boolean isReadable(Nodes nodes, String prefix) {
-        Optional<Json> token = nodes.send(new Request("GET", "/auth/whoami").quick(),
-                response -> response.status() == 403 || response.status() == 404 // a proxy may publish only /kv
-                        ? Optional.empty()
-                        : Optional.of(response.jsonWith("rules")));
-        return token.map(who -> who.text("authentication").equals("none") || who.list("rules", Json.class).stream()
-                .anyMatch(rule -> prefix.startsWith(rule.text("prefix"))
-                        && rule.list("allow", String.class).contains("read")))
+        return whoami(nodes)
+                .map(who -> who.text("authentication").equals("none") || who.list("rules", Json.class).stream()
+                        .anyMatch(rule -> prefix.startsWith(rule.text("prefix"))
+                                && rule.list("allow", String.class).contains("read")))
                 .orElseGet(() -> nodes.send(Request.ofKey("GET", prefix).header("If-None-Match", "*"),
                         response -> response.status() != 403
                                 && (response.status() == 304 || response.isAbsent() || response.successful() != null)));
+    }
+
+    /** Empty behind a proxy that publishes only {@code /kv}. */
+    private static Optional<Json> whoami(Nodes nodes) {
+        return nodes.send(new Request("GET", "/auth/whoami").quick(),
+                response -> response.status() == 403 || response.status() == 404
+                        ? Optional.empty()
+                        : Optional.of(response.jsonWith("rules")));
+    }
+
+    private boolean hasHistory(String key) {
+        return histories.computeIfAbsent(key, _ -> nodes.send(Request.ofKey("GET", key).header("If-None-Match", "*"),
+                response -> (response.status() == 304 || response.isAbsent() ? response : response.successful())
+                        .header("Kadmos-History") != null));
     }
 
     static boolean isLock(@Nullable String contentType) {
@@ -154,7 +170,7 @@ final class PrefixSide implements SyncSide {
 
     @Override
     public Map<String, String> refusals(List<Change> changes, State present) {
-        Map<String, String> refusals = new HashMap<>();
+        Map<String, String> refusals = changes.isEmpty() ? new HashMap<>() : tooLarge(changes);
         changes.stream().map(Change::name)
                 .filter(name -> DotSegments.occurIn(name) || name.chars().anyMatch(Character::isISOControl))
                 .forEach(name -> refusals.put(name, "a key must have no control character and no segment . or .."));
@@ -164,16 +180,36 @@ final class PrefixSide implements SyncSide {
         return refusals;
     }
 
-    @Override
-    public Optional<String> exceededLimit(List<Change> changes) {
-        return options.isInBatches || changes.size() <= 1
-                ? Optional.empty()
-                : PrefixWriter.exceededLimit(prefix, changes);
+    /** The names whose keys or values exceed the limits of the node. */
+    private Map<String, String> tooLarge(List<Change> changes) {
+        Json stated = whoami(nodes).orElseGet(Json::new).object("limits");
+        long maxKeyBytes = stated.has("keyBytes") ? stated.number("keyBytes") : MAX_KEY_BYTES;
+        long maxValueBytes = stated.has("valueBytes") ? stated.number("valueBytes") : MAX_VALUE_BYTES;
+        Map<String, String> refusals = new HashMap<>();
+        for (Change change : changes) {
+            if (Request.utf8(prefix + change.name()).length > maxKeyBytes) {
+                refusals.put(change.name(), "a key must have at most " + maxKeyBytes + " bytes");
+            } else if (change.wanted() != null && change.wanted().bytes() > maxValueBytes) {
+                refusals.put(change.name(), "a value must have at most " + maxValueBytes + " bytes");
+            }
+        }
+        return refusals;
     }
 
     @Override
-    public Map<String, String> apply(List<Change> changes) throws IOException {
-        return new PrefixWriter(nodes, prefix, this::now, terminal).apply(changes, options.isInBatches);
+    public Optional<String> exceededLimit(List<Change> changes) {
+        return options.isInBatches ? Optional.empty() : limits.exceededBy(changes);
+    }
+
+    /** Whether {@link #apply} writes the changes in more than one step. */
+    boolean divides(List<Change> changes) {
+        return options.isInBatches && !limits.fit(changes);
+    }
+
+    @Override
+    public Map<String, String> apply(List<Change> changes) {
+        PrefixWriter writer = new PrefixWriter(nodes, limits, this::now, terminal);
+        return options.isInBatches && changes.size() > 1 ? writer.applyInGroups(changes) : writer.applyAtOnce(changes);
     }
 
     @Override

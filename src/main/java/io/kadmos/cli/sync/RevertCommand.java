@@ -134,7 +134,7 @@ public final class RevertCommand implements CliAction {
         }
         Synchronizer synchronizer = new Synchronizer(side, syncOptions, terminal, options.isJson);
         List<Change> changes = synchronizer.plan(past, present);
-        if (syncOptions.isInBatches && changes.size() > 1) { // otherwise all copies are read before the first write
+        if (side.divides(changes)) { // otherwise all copies are read before the first write
             reconstruction.requireSpaceFor(changes);
         }
         showUnknown(past, folder, synchronizer, terminal);

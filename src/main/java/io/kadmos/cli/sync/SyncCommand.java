@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import io.kadmos.cli.common.Arguments;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
@@ -40,7 +41,7 @@ public final class SyncCommand implements CliAction {
     String destination = "";
 
     @Parameters(index = "2..*", paramLabel = "COMMAND",
-            description = "With --follow and after --, a program to run after each change of the files.")
+            description = "With --follow and after --, a program to run at the start and after each change.")
     List<String> program = new ArrayList<>();
 
     @Mixin
@@ -54,6 +55,12 @@ public final class SyncCommand implements CliAction {
 
     @Option(names = "--mode", paramLabel = "OCTAL", description = "The permissions of new files. Default: 600.")
     @Nullable String mode;
+
+    @Option(names = "--copy-links", description = "Follow the symbolic links that stay inside the source directory.")
+    boolean copiesLinks;
+
+    @Option(names = "--allow-ignored", description = "Also copy the files that git ignores, instead of refusing them.")
+    boolean allowsIgnored;
 
     @Mixin
     ClientOptions options = new ClientOptions();
@@ -71,18 +78,29 @@ public final class SyncCommand implements CliAction {
         Synchronizer synchronizer = new Synchronizer(to, syncOptions, terminal, options.isJson);
         if (follows) {
             new FollowLoop(nodes, prefix(source), program, terminal)
-                    .run(afterWriting -> syncOnce(from, to, synchronizer, afterWriting));
-        } else if (syncOnce(from, to, synchronizer, () -> {}) && reportsDifference) {
+                    .run(() -> read(from), (wanted, afterWriting) -> sync(wanted, to, synchronizer, afterWriting));
+        } else if (sync(read(from), to, synchronizer, () -> {}) && reportsDifference) {
             throw Failure.silent(Failure.CONDITION_FAILED);
         }
     }
 
-    /** Returns whether there was a difference. */
-    private boolean syncOnce(SyncSide from, SyncSide to, Synchronizer synchronizer, Runnable afterWriting) {
+    static boolean isNeverSynced(String name) {
+        return NEVER_SYNCED.matcher(name).find();
+    }
+
+    private static State read(SyncSide side) {
         try {
-            State wanted = from.readSource();
+            return side.readSource();
+        } catch (IOException e) {
+            throw Synchronizer.failure(e);
+        }
+    }
+
+    /** Returns whether there was a difference. */
+    private boolean sync(State wanted, SyncSide to, Synchronizer synchronizer, Runnable afterWriting) {
+        try {
             if (wanted.items().isEmpty()) {
-                throw new Failure(Failure.NOT_FOUND, "nothing was changed: the source " + from + " is empty"
+                throw new Failure(Failure.NOT_FOUND, "nothing was changed: the source " + source + " is empty"
                         + (syncOptions.excluded.isEmpty() ? "" : " after --exclude")
                         + ", but must have something to copy");
             }
@@ -112,7 +130,10 @@ public final class SyncCommand implements CliAction {
         for (String side : List.of(source, destination)) {
             if (isPrefix(side)) {
                 var _ = prefix(side);
-            } else if (side.isBlank() || Path.of(side).toAbsolutePath().normalize().getParent() == null) {
+            } else if (side.matches("(?s)(?![A-Za-z]:[/\\\\])[^/]*:.*")) {
+                throw Failure.usage("\"" + side + "\" must be a prefix such as kv:app/, or a directory without a colon"
+                        + " before its first slash. Name a cluster with --url, and a local directory with ./ in front");
+            } else if (side.isBlank() || Arguments.path(side).toAbsolutePath().normalize().getParent() == null) {
                 throw Failure.usage("a directory must be neither empty nor the root of the file system");
             }
         }
@@ -133,6 +154,9 @@ public final class SyncCommand implements CliAction {
         if ((follows || mode != null) && isPrefix(destination)) {
             throw Failure.usage("with --follow or --mode, DESTINATION must be a directory");
         }
+        if ((copiesLinks || allowsIgnored) && isPrefix(source)) {
+            throw Failure.usage("with --copy-links or --allow-ignored, SOURCE must be a directory");
+        }
         if (follows && (syncOptions.isDryRun || reportsDifference)) {
             throw Failure.usage("--follow must not be combined with --dry-run or --exit-code");
         }
@@ -151,10 +175,11 @@ public final class SyncCommand implements CliAction {
     }
 
     private SyncSide side(String text, Nodes nodes, Terminal terminal) {
-        Predicate<String> isExcluded = syncOptions.exclusion().or(NEVER_SYNCED.asPredicate());
+        Predicate<String> isExcluded = syncOptions.exclusion().or(SyncCommand::isNeverSynced);
         return isPrefix(text)
                 ? new PrefixSide(nodes, prefix(text), isExcluded, syncOptions, terminal)
-                : new DirectorySide(Path.of(text), isExcluded, Integer.parseInt(mode == null ? "600" : mode, 8),
-                        terminal);
+                : new DirectorySide(Path.of(text), isExcluded,
+                        new DirectorySide.Options(syncOptions.deletes, copiesLinks, allowsIgnored),
+                        new FilePermissions(Integer.parseInt(mode == null ? "600" : mode, 8), terminal), terminal);
     }
 }

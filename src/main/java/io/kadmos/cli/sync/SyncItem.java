@@ -9,7 +9,7 @@ import io.kadmos.format.Digests;
 /** One version of a file or of a key's value. Reading it fails once that version has been replaced. */
 interface SyncItem {
 
-    /** The largest value in a listing and in a transaction. */
+    /** The largest value in a listing. */
     int MAX_SMALL_BYTES = 64 << 10;
 
     /** The path or the key. */
@@ -22,16 +22,11 @@ interface SyncItem {
 
     InputStream open() throws IOException;
 
-    /** All bytes of a small item. */
-    default byte[] read() throws IOException {
-        try (InputStream in = open()) {
-            return in.readAllBytes();
-        }
-    }
-
     /** The SHA-256 of a small item. */
     default byte[] digest() throws IOException {
-        return digest(read());
+        try (InputStream in = open()) {
+            return digest(in.readAllBytes());
+        }
     }
 
     static byte[] digest(byte[] bytes) {

@@ -70,6 +70,11 @@ final class Synchronizer {
                 + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
     }
 
+    /** Lists the first of many names, each with its reason. */
+    static String some(Map<String, String> reasons) {
+        return some(reasons.entrySet().stream().map(each -> each.getKey() + " (" + each.getValue() + ")").toList());
+    }
+
     /**
      * The changes that the destination needs.
      *
@@ -82,14 +87,13 @@ final class Synchronizer {
                 .forEach(name -> refusals.put(name, "it would replace " + present.untouchable().get(name)));
         if (!refusals.isEmpty()) {
             throw new Failure("nothing was changed, because these names must be renamed, removed or left out with"
-                    + " --exclude: " + some(refusals.entrySet().stream()
-                            .map(each -> each.getKey() + " (" + each.getValue() + ")").toList()));
+                    + " --exclude: " + some(refusals));
         }
         destination.exceededLimit(changes).ifPresent(limit -> {
-            if (!options.isDryRun) {
-                throw PrefixWriter.tooLarge(limit + " (" + summary(changes) + ")");
+            if (options.isDryRun) {
+                show(changes, wanted, present);
             }
-            terminal.warn("these changes require --no-atomic: " + limit);
+            throw PrefixWriter.tooLarge(limit + " (" + summary(changes) + ")");
         });
         return changes;
     }
