@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.JavaCommand;
@@ -98,6 +102,97 @@ final class ConfigurationRecipesIT {
         assertThat(
                 start("mkdir tmp; TMPDIR=tmp bash with-env printenv PORT GREETING 2> /dev/null; rmdir tmp").succeed())
                 .isEqualTo("80\na 'b' $(c)\n*\n");
+
+        for (String name : List.of("DB/PASSWORD", ".hidden", "A=B", "PATH%2B", "NUL")) {
+            node.put("/kv/shop/env/" + name, name.equals("NUL") ? "a\0b" : "1");
+            assertThat(start("bash with-env echo started || echo \"exit code $?\"").succeed())
+                    .contains("must be a key with the name of a variable", "exit code 1").doesNotContain("started");
+            node.send("DELETE", "/kv/shop/env/" + name, "");
+        }
+    }
+
+    /** A script stands in for systemd. The release has a link, a program, and more than a transaction takes. */
+    @Test
+    void aBrokenReleaseLeavesNginxAloneAndARevertRollsBack() throws Exception {
+        List<String> blocks = ManualPage.blocks(section("A release that is checked before it goes live"), "bash");
+        String root = directory.toString();
+        Files.writeString(Files.createDirectory(directory.resolve("bin")).resolve("activate-shop"),
+                blocks.get(1).replace("/srv/shop", root));
+        Files.writeString(directory.resolve("bin/systemctl"), """
+                #!/bin/sh
+                if [ -s nginx.pid ]; then kill -HUP "$(cat nginx.pid)"; else nginx -c "$PWD/current/nginx.conf"; fi
+                """);
+        start("""
+                chmod +x bin/*
+                git init -q source
+                cd source
+                echo "pid $OLDPWD/nginx.pid; error_log stderr; events {}
+                  http { access_log off; server { listen unix:$OLDPWD/socket; include live.conf; } }" > nginx.conf
+                ln -s version.conf live.conf
+                install /dev/null tool
+                head -c 2000000 /dev/urandom > large
+                """).succeed();
+        try (Script follower = start("PATH=$PWD/bin:$PATH:/usr/sbin\n" + blocks.get(2).replace("/srv/shop", root))) {
+            Instant atThree = Instant.now();
+            for (String version : List.of("1", "2", "3", "4")) {
+                atThree = Instant.now();
+                release(blocks.getFirst(), "return 200 v" + version + ";");
+                awaitResponse("v" + version);
+            }
+            start("[ -x current/tool ] && [ -L current/live.conf ]").succeed();
+            await().atMost(TIMEOUT).until(() -> start("ls releases").succeed().lines().count() == 3);
+
+            release(blocks.getFirst(), "broken;");
+            await().atMost(TIMEOUT).until(() -> follower.output().contains("again in 2 s"));
+            assertThat(start("cat current/live.conf; curl -sS --unix-socket socket http://shop").succeed())
+                    .isEqualTo("return 200 v4;\nv4");
+
+            start("kadmos revert --prefix shop/release/ --yes --to " + atThree).succeed();
+            awaitResponse("v3");
+        } finally {
+            start("[ ! -s nginx.pid ] || kill $(cat nginx.pid); while [ -s nginx.pid ]; do sleep 0.1; done").succeed();
+        }
+    }
+
+    private void release(String publish, String directive) throws Exception {
+        start("cd source; echo '" + directive + "' > version.conf; git add . ':!*.gz'\n"
+                + "git -c user.name=test -c user.email=test@example.com commit -qm release\n" + publish).succeed();
+    }
+
+    private void awaitResponse(String body) {
+        await().atMost(TIMEOUT).untilAsserted(
+                () -> assertThat(start("curl -sS --unix-socket socket http://shop || true").succeed()).isEqualTo(body));
+    }
+
+    /** Runs the commands of the containers in their order, with a directory for each volume. */
+    @Test
+    void aPodStartsWithItsFilesAndReloadsThem() throws Exception {
+        List<String> containers = new ArrayList<>();
+        String manifest = ManualPage.blocks(section("A pod that follows a prefix"), "yaml").getFirst()
+                .replaceAll("/(etc|run)/", directory + "/$1-").replace("shop/config/", "shop/pod/")
+                .replace("kadmos:8080", "127.0.0.1:" + node.port("local.server.port"));
+        for (JsonNode container : JsonMapper.shared().valueToTree(new Yaml().load(manifest))
+                .at("/spec/initContainers")) {
+            StringBuilder line = new StringBuilder("exec env -u KADMOS_URL");
+            container.path("env").forEach(
+                    each -> line.append(" " + each.path("name").asString() + "=" + each.path("value").asString()));
+            container.path("command").forEach(word -> line.append(" '" + word.asString() + "'"));
+            containers.add(line.toString());
+        }
+        node.put("/kv/shop/pod/app.yaml", "one\n");
+        start("mkdir etc-shop run-shop run-kadmos; echo a-token > run-kadmos/token; " + containers.getFirst())
+                .succeed();
+        try (Script sidecar = start(containers.getLast()); Script application = start("""
+                cat etc-shop/app.yaml
+                trap 'echo "reloaded $(cat etc-shop/app.yaml)"' HUP
+                echo $$ > run-shop/pid
+                while true; do sleep 0.1; done
+                """)) {
+            await().atMost(TIMEOUT).until(() -> application.output().contains("reloaded one"));
+            node.put("/kv/shop/pod/app.yaml", "two\n");
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(application.output()).as(sidecar.output())
+                    .isEqualTo("one\nreloaded one\nreloaded two\n"));
+        }
     }
 
     private static String section(String heading) throws IOException {
