@@ -103,10 +103,10 @@ final class ConfigurationRecipesIT {
                 start("mkdir tmp; TMPDIR=tmp bash with-env printenv PORT GREETING 2> /dev/null; rmdir tmp").succeed())
                 .isEqualTo("80\na 'b' $(c)\n*\n");
 
-        for (String name : List.of("DB/PASSWORD", ".hidden", "A=B", "PATH%2B", "NUL")) {
+        for (String name : List.of("DB/PASSWORD", ".hidden", "A=B", "PATH%2B", "NUL", "GROUPS")) {
             node.put("/kv/shop/env/" + name, name.equals("NUL") ? "a\0b" : "1");
             assertThat(start("bash with-env echo started || echo \"exit code $?\"").succeed())
-                    .contains("must be a key with the name of a variable", "exit code 1").doesNotContain("started");
+                    .contains("cannot be a variable", "exit code 1").doesNotContain("started");
             node.send("DELETE", "/kv/shop/env/" + name, "");
         }
     }
@@ -120,6 +120,7 @@ final class ConfigurationRecipesIT {
                 blocks.get(1).replace("/srv/shop", root));
         Files.writeString(directory.resolve("bin/systemctl"), """
                 #!/bin/sh
+                exec 9>&-
                 if [ -s nginx.pid ]; then kill -HUP "$(cat nginx.pid)"; else nginx -c "$PWD/current/nginx.conf"; fi
                 """);
         start("""
