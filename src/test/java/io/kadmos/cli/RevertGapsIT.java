@@ -27,6 +27,7 @@ import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.register.Read;
 import io.kadmos.format.Json;
 import io.kadmos.http.RunningGateway;
+import io.kadmos.testing.FaultyProxy;
 
 /** {@code kadmos revert --prefix} with a history that lacks something. Each test replaces the policies. */
 @Tag("long")
@@ -258,6 +259,29 @@ final class RevertGapsIT {
         keepHistory("full/", "keep: 1d, max-size: 2MB");
         revert("full/", first).succeeded();
         assertThat(node.get("/kv/full/4").body()).startsWith("1");
+    }
+
+    @Test
+    void checksTheSpaceOfTheHistoryBeforeItDividesARefusedTransaction() throws Exception {
+        keepHistory("divided/", "keep: 1d, max-size: 1200kB");
+        List<String> keys = IntStream.range(0, 5).mapToObj(i -> "divided/" + i).toList();
+        keys.forEach(key -> node.put(key, "1".repeat(100_000)));
+        Instant first = moment();
+        List.of("2", "3").forEach(digit -> keys.forEach(key -> node.put(key, digit.repeat(100_000))));
+
+        try (FaultyProxy proxy = node.proxy()) {
+            proxy.use(exchange -> {
+                if (exchange.is("POST /txn")) {
+                    exchange.respond(413, "text/html", "");
+                } else {
+                    exchange.forward();
+                }
+            });
+            assertFails(node.run("revert", "--prefix", "divided/", "--to", first, "--yes", "--no-atomic", "--url",
+                    proxy.url()), 1, "nothing was changed", "max-size must be at least");
+        }
+        revert("divided/", first).succeeded();
+        assertThat(node.get("/kv/divided/4").body()).startsWith("1");
     }
 
     @Test

@@ -104,6 +104,9 @@ final class SyncDirectoryIT {
         node.run("sync", source, "kv:inside/", "--copy-links").succeeded();
         assertThat(node.values("inside/")).isEqualTo(Map.of("common/a", "1", "file", "1", "folder/a", "1"));
 
+        assertFails(node.run("sync", source, "kv:inside/", "--copy-links", "--exclude=/common/"), 1, "file (a link",
+                "folder (a link");
+
         write(directory, "secret", "2");
         Map<String, String> links = Map.of("out", "../secret", "up", "..", "git", ".git/config", "loop", ".", "gone",
                 "x");

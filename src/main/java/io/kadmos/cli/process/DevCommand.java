@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 
 import io.kadmos.cli.common.Arguments;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.SavedVariables;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
@@ -107,7 +108,7 @@ public final class DevCommand {
 
     private int runProgram(List<String> program, String url) {
         ProcessBuilder builder = new ProcessBuilder(program).inheritIO();
-        LockedCommand.restoreVariables(builder.environment(), terminal);
+        SavedVariables.restore(builder.environment(), terminal);
         builder.environment().keySet().removeAll(CREDENTIALS);
         builder.environment().putAll(Map.of("KADMOS_URL", url, tree.marker(), "1"));
         try (SignalWitness witness = new SignalWitness()) {

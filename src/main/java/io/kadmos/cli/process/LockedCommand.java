@@ -1,14 +1,13 @@
 package io.kadmos.cli.process;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.SavedVariables;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
@@ -25,8 +24,6 @@ final class LockedCommand {
     static final int CANNOT_RUN = 127;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final long MAX_COUNTED_NANOS = 250_000_000;
-    /** The launcher's copy of the variables that dash drops, as Base64 of entries that end with NUL. */
-    private static final String SAVED_VARIABLES = "_KADMOS_SAVED_VARIABLES";
 
     private final Lease lease;
     private final Duration ttl;
@@ -45,7 +42,7 @@ final class LockedCommand {
         this.watchdog = watchdog;
         this.terminal = terminal;
         ProcessBuilder builder = new ProcessBuilder(program).inheritIO();
-        restoreVariables(builder.environment(), terminal);
+        SavedVariables.restore(builder.environment(), terminal);
         builder.environment().putAll(
                 Map.of("KADMOS_LEASE", lease.id(), "KADMOS_FENCE", Long.toString(lease.fence()), tree.marker(), "1"));
         try {
@@ -54,22 +51,6 @@ final class LockedCommand {
             throw new Failure(CANNOT_RUN, ClientFailure.describe(e));
         }
         tree.add(command.toHandle());
-    }
-
-    static void restoreVariables(Map<String, String> environment, Terminal terminal) {
-        String saved = environment.remove(SAVED_VARIABLES);
-        if (saved == null) {
-            return;
-        }
-        Charset charset = Charset.forName(System.getProperty("native.encoding"));
-        for (String entry : new String(Base64.getMimeDecoder().decode(saved), charset).split("\0", -1)) {
-            String[] parts = entry.split("=", 2);
-            if (entry.indexOf('\uFFFD') >= 0) {
-                terminal.warn("the locale cannot represent the variable " + parts[0] + ", so the command lacks it");
-            } else if (parts.length == 2) {
-                environment.put(parts[0], parts[1]);
-            }
-        }
     }
 
     /** Returns the exit code of the command, which is 128 plus the number of the signal if one has ended it. */

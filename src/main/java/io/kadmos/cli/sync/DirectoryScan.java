@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -27,7 +25,7 @@ final class DirectoryScan extends SimpleFileVisitor<Path> {
     /** The link through which Kubernetes switches all files of a ConfigMap or Secret volume at once. */
     static final String VOLUME_DATA = "..data";
 
-    private static final String FOREIGN_LINK = "a link that does not lead to the content of the source";
+    private static final String FOREIGN_LINK = "a link whose target is missing, excluded or outside the source";
 
     private final Path root;
     private final int rootLength;
@@ -35,7 +33,6 @@ final class DirectoryScan extends SimpleFileVisitor<Path> {
     private final Role role;
     private final boolean isFollowedVolume;
     private final State state = new State();
-    private final Map<String, String> linkTargets = new HashMap<>();
     private final List<String> repositories = new ArrayList<>();
 
     enum Role {
@@ -60,11 +57,6 @@ final class DirectoryScan extends SimpleFileVisitor<Path> {
 
     State state() {
         return state;
-    }
-
-    /** The name of the file to which a name leads, which differs only if a link was followed. */
-    String targetOf(String name) {
-        return linkTargets.getOrDefault(name, name);
     }
 
     /** The folders that contain {@code .git}, each with its final slash. The directory itself has the empty name. */
@@ -93,8 +85,9 @@ final class DirectoryScan extends SimpleFileVisitor<Path> {
         return role == Role.SOURCE_WITH_LINKS ? path.toRealPath() : path;
     }
 
-    private boolean isForeign(Path real) {
-        return role == Role.SOURCE_WITH_LINKS && (!real.startsWith(root) || SyncCommand.isNeverSynced(nameOf(real)));
+    private boolean isForeign(Path real, boolean isFolder) {
+        return role == Role.SOURCE_WITH_LINKS && !real.equals(root)
+                && (!real.startsWith(root) || isExcluded.test(nameOf(real) + (isFolder ? "/" : "")));
     }
 
     @Override
@@ -103,7 +96,7 @@ final class DirectoryScan extends SimpleFileVisitor<Path> {
         if (skips(name, true)) {
             return FileVisitResult.SKIP_SUBTREE;
         }
-        if (isForeign(real(folder))) {
+        if (isForeign(real(folder), true)) {
             state.untouchable().put(name, FOREIGN_LINK);
             return FileVisitResult.SKIP_SUBTREE;
         }
@@ -117,28 +110,19 @@ final class DirectoryScan extends SimpleFileVisitor<Path> {
         if (skips(name, attributes.isSymbolicLink() && !Files.isRegularFile(file))) {
             return FileVisitResult.CONTINUE;
         }
+        Path real = attributes.isRegularFile() ? real(file) : file;
         if (attributes.isSymbolicLink()) {
             state.untouchable().put(name, role == Role.SOURCE_WITH_LINKS ? FOREIGN_LINK : LINK);
         } else if (!attributes.isRegularFile()) {
             state.untouchable().put(name, "a special file");
         } else if (name.contains("\uFFFD") && !Names.pathOf(root, name).equals(file)) {
             state.untouchable().put(name, "a file whose name is not UTF-8");
+        } else if (isForeign(real, false)) {
+            state.untouchable().put(name, FOREIGN_LINK);
         } else {
-            add(name, file, attributes);
+            state.items().put(name, FileItem.of(real, attributes));
         }
         return FileVisitResult.CONTINUE;
-    }
-
-    private void add(String name, Path file, BasicFileAttributes attributes) throws IOException {
-        Path real = real(file);
-        if (isForeign(real)) {
-            state.untouchable().put(name, FOREIGN_LINK);
-            return;
-        }
-        state.items().put(name, FileItem.of(real, attributes));
-        if (!real.equals(file)) {
-            linkTargets.put(name, nameOf(real));
-        }
     }
 
     /** Other programs may create and delete their own files in a destination, or keep them private. */

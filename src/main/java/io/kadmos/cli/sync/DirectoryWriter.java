@@ -10,7 +10,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -58,15 +56,6 @@ final class DirectoryWriter {
         this.terminal = terminal;
         createFolder(directory.toAbsolutePath());
         this.root = directory.toRealPath();
-    }
-
-    /** Only this user can enter the folder, so nobody can open a file in it before the file has its permissions. */
-    static Path createTemporaryFolder(Path parent) throws IOException {
-        Path folder = parent.resolve(".kadmos-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE) + ".tmp");
-        return FilePermissions.HAS_MODES
-                ? Files.createDirectory(folder,
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
-                : Files.createDirectory(folder);
     }
 
     /** Once all files have changed, nothing fails, so that the caller always learns of the new state. */
@@ -147,7 +136,7 @@ final class DirectoryWriter {
         requireNoSignal();
         Path folder = nearestFolder(pathOf(change));
         if (!temporaryFolders.containsKey(folder)) {
-            temporaryFolders.put(folder, createTemporaryFolder(folder));
+            temporaryFolders.put(folder, FilePermissions.createTemporaryFolder(folder));
         }
         Path file = Objects.requireNonNull(temporaryFolders.get(folder)).resolve(String.valueOf(staged.size()));
         staged.put(change.name(), file);
@@ -254,7 +243,7 @@ final class DirectoryWriter {
             }
         }
         if (Objects.requireNonNull(entries.get(parent)).add(folder)) {
-            Path aside = createTemporaryFolder(parent);
+            Path aside = FilePermissions.createTemporaryFolder(parent);
             Files.delete(aside);
             Files.move(folder, aside, StandardCopyOption.ATOMIC_MOVE);
             Files.move(aside, folder, StandardCopyOption.ATOMIC_MOVE);

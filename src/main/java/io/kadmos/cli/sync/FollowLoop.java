@@ -56,6 +56,7 @@ final class FollowLoop implements ChangeStream.Listener {
     /** Ends only with a failure. */
     void run(Supplier<State> source, Sync sync) {
         Thread stream = Thread.ofPlatform().daemon().start(this::watch);
+        Runtime.getRuntime().addShutdownHook(new Thread(command::stop));
         try {
             events.acquire(); // a sync before the stream has begun could miss a change
             Deadline nextRead = Deadline.after(Duration.ZERO);

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.kadmos.cli.common.Terminal;
@@ -22,10 +23,10 @@ import io.kadmos.client.internal.Request;
 /** Asks git which files of a source it ignores. Such files, like {@code .env}, often hold secrets. */
 record IgnoredFiles(Path directory, Terminal terminal) {
 
-    /** A hook gets these variables, which would point git at the hook's repository. */
-    private static final List<String> OF_HOOK = List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE");
+    /** A hook gets some of these variables, which would point git at another repository, or make it fail. */
+    private static final Pattern DISTURBING = Pattern.compile("GIT_(DIR|WORK_TREE|INDEX_FILE|[A-Z]+_PATHSPECS)");
 
-    /** The scanned names that git ignores, or that lead to an ignored file. Each submodule has its own rules. */
+    /** The scanned names that git ignores. Each submodule has its own rules. */
     List<String> in(DirectoryScan scan) throws IOException {
         Set<String> workTrees = new HashSet<>(scan.repositories());
         if (!workTrees.contains("") && isContentOfWorkTree()) {
@@ -36,10 +37,8 @@ record IgnoredFiles(Path directory, Terminal terminal) {
             git(folder, "", "ls-files", "-z", "--others", "--ignored", "--exclude-standard").ifPresent(
                     names -> Stream.of(names.split("\0")).forEach(name -> ignored.add(folder + name)));
         }
-        return scan.state().items().keySet().stream()
-                .filter(name -> Stream.of(name, scan.targetOf(name)).anyMatch(each -> ignored.contains(each)
-                        || Names.foldersAbove(each).anyMatch(folder -> ignored.contains(folder + "/"))))
-                .toList();
+        return scan.state().items().keySet().stream().filter(name -> ignored.contains(name)
+                || Names.foldersAbove(name).anyMatch(folder -> ignored.contains(folder + "/"))).toList();
     }
 
     /** Whether the directory is inside a work tree, and is not itself ignored, as the output of a build is. */
@@ -57,7 +56,7 @@ record IgnoredFiles(Path directory, Terminal terminal) {
         ProcessBuilder builder = new ProcessBuilder(Stream.concat(
                 Stream.of("git", "-C", directory + File.separator + folder, "-c", "core.fsmonitor="),
                 Stream.of(arguments)).toList());
-        builder.environment().keySet().removeAll(OF_HOOK);
+        builder.environment().keySet().removeIf(DISTURBING.asMatchPredicate());
         Process git;
         try {
             git = builder.start();

@@ -54,7 +54,7 @@ final class NameCollisions {
 
     private static boolean areOneName(Path directory, String first, String second) {
         try {
-            Path probe = DirectoryWriter.createTemporaryFolder(Names.nearestFolder(Names.pathOf(directory, first)));
+            Path probe = FilePermissions.createTemporaryFolder(Names.nearestFolder(Names.pathOf(directory, first)));
             Path file = Names.pathOf(probe, lastSegment(first));
             try {
                 Files.createFile(file);

@@ -38,6 +38,7 @@ final class PrefixSide implements SyncSide {
     private final Terminal terminal;
     private final Map<String, Boolean> histories = new HashMap<>();
     private final TransactionLimits limits;
+    private Runnable beforeDividing = () -> {};
     private @Nullable String date;
     private Instant dateReceivedAt = Instant.EPOCH;
 
@@ -201,14 +202,17 @@ final class PrefixSide implements SyncSide {
         return options.isInBatches ? Optional.empty() : limits.exceededBy(changes);
     }
 
-    /** Whether {@link #apply} writes the changes in more than one step. */
-    boolean divides(List<Change> changes) {
-        return options.isInBatches && !limits.fit(changes);
+    /** Runs a check before changes are written in several steps: now, or once their transaction has been refused. */
+    void checkBeforeDividing(List<Change> changes, Runnable check) {
+        beforeDividing = check;
+        if (options.isInBatches && !limits.fit(changes)) {
+            check.run();
+        }
     }
 
     @Override
     public Map<String, String> apply(List<Change> changes) {
-        PrefixWriter writer = new PrefixWriter(nodes, limits, this::now, terminal);
+        PrefixWriter writer = new PrefixWriter(nodes, limits, this::now, beforeDividing, terminal);
         return options.isInBatches && changes.size() > 1 ? writer.applyInGroups(changes) : writer.applyAtOnce(changes);
     }
 

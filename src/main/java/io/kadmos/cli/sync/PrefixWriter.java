@@ -55,17 +55,20 @@ final class PrefixWriter {
     private final TransactionLimits limits;
     private final String prefix;
     private final Supplier<Instant> clock;
+    private final Runnable beforeDividing;
     private final Terminal terminal;
     /** Shared by the line of a batch and the request that repeats it, so that at most one of them acts. */
     private final String idempotencyKey = UUID.randomUUID().toString();
     /** The new ETag of each name that is done, which is empty after a delete. */
     private final Map<String, String> versions = new ConcurrentHashMap<>();
 
-    PrefixWriter(Nodes nodes, TransactionLimits limits, Supplier<Instant> clock, Terminal terminal) {
+    PrefixWriter(Nodes nodes, TransactionLimits limits, Supplier<Instant> clock, Runnable beforeDividing,
+            Terminal terminal) {
         this.nodes = nodes;
         this.limits = limits;
         this.prefix = limits.prefix();
         this.clock = clock;
+        this.beforeDividing = beforeDividing;
         this.terminal = terminal;
     }
 
@@ -146,6 +149,7 @@ final class PrefixWriter {
     /** A proxy or a node of an earlier version may have a lower limit than the usual one. */
     private void transactOrDivide(List<List<Change>> pack, int total) {
         transact(joined(pack), "").ifPresent(limit -> {
+            beforeDividing.run();
             if (pack.size() > 1) {
                 pack.forEach(group -> transactOrDivide(List.of(group), total));
             } else {

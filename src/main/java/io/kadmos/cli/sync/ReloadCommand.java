@@ -3,9 +3,13 @@ package io.kadmos.cli.sync;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.SavedVariables;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
 
 /**
@@ -16,12 +20,15 @@ final class ReloadCommand {
 
     private static final int CANNOT_START = 127;
     private static final long MAX_BACKOFF_SECONDS = 60;
+    private static final long GRACE_SECONDS = 5;
 
     private final List<String> program;
     private final Terminal terminal;
     private boolean isWhole;
     private Deadline due = Deadline.never();
     private long backoffSeconds;
+    private @Nullable Process latest;
+    private boolean isStopped;
 
     /** An empty program is never due. */
     ReloadCommand(List<String> program, Terminal terminal) {
@@ -59,8 +66,7 @@ final class ReloadCommand {
         }
         due = Deadline.never();
         try {
-            Process process = new ProcessBuilder(program).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE)
-                    .start();
+            Process process = start();
             process.getOutputStream().close();
             if (process.waitFor() != 0) {
                 terminal.warn(program.getFirst() + " has exited with " + process.exitValue() + ", and runs again in "
@@ -70,6 +76,27 @@ final class ReloadCommand {
             }
         } catch (IOException e) {
             throw new Failure(CANNOT_START, "the files are current, but the command did not run: " + e.getMessage());
+        }
+    }
+
+    private synchronized Process start() throws IOException {
+        if (isStopped) {
+            throw ClientFailure.interrupted();
+        }
+        ProcessBuilder builder = new ProcessBuilder(program).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
+        SavedVariables.restore(builder.environment(), terminal);
+        latest = builder.start();
+        return latest;
+    }
+
+    /** Ends a running command, under which the next follower would change the files. Callable from any thread. */
+    synchronized void stop() {
+        isStopped = true;
+        if (latest != null && latest.isAlive()) {
+            List<ProcessHandle> descendants = latest.descendants().toList();
+            latest.destroy();
+            descendants.forEach(ProcessHandle::destroy);
+            latest.onExit().completeOnTimeout(latest, GRACE_SECONDS, TimeUnit.SECONDS).join().destroyForcibly();
         }
     }
 }

@@ -134,9 +134,8 @@ public final class RevertCommand implements CliAction {
         }
         Synchronizer synchronizer = new Synchronizer(side, syncOptions, terminal, options.isJson);
         List<Change> changes = synchronizer.plan(past, present);
-        if (side.divides(changes)) { // otherwise all copies are read before the first write
-            reconstruction.requireSpaceFor(changes);
-        }
+        // One transaction reads all copies before its first write.
+        side.checkBeforeDividing(changes, () -> reconstruction.requireSpaceFor(changes));
         showUnknown(past, folder, synchronizer, terminal);
         synchronizer.show(changes, past, present);
         if (!changes.isEmpty() && !syncOptions.isDryRun) {

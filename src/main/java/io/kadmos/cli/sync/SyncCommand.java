@@ -84,10 +84,6 @@ public final class SyncCommand implements CliAction {
         }
     }
 
-    static boolean isNeverSynced(String name) {
-        return NEVER_SYNCED.matcher(name).find();
-    }
-
     private static State read(SyncSide side) {
         try {
             return side.readSource();
@@ -102,7 +98,7 @@ public final class SyncCommand implements CliAction {
             if (wanted.items().isEmpty()) {
                 throw new Failure(Failure.NOT_FOUND, "nothing was changed: the source " + source + " is empty"
                         + (syncOptions.excluded.isEmpty() ? "" : " after --exclude")
-                        + ", but must have something to copy");
+                        + (follows ? ", so the files stay" : ", but must have something to copy"));
             }
             State present = to.readDestination();
             List<Change> changes = synchronizer.plan(wanted, present);
@@ -175,7 +171,7 @@ public final class SyncCommand implements CliAction {
     }
 
     private SyncSide side(String text, Nodes nodes, Terminal terminal) {
-        Predicate<String> isExcluded = syncOptions.exclusion().or(SyncCommand::isNeverSynced);
+        Predicate<String> isExcluded = syncOptions.exclusion().or(NEVER_SYNCED.asPredicate());
         return isPrefix(text)
                 ? new PrefixSide(nodes, prefix(text), isExcluded, syncOptions, terminal)
                 : new DirectorySide(Path.of(text), isExcluded,

@@ -80,6 +80,37 @@ final class SyncFileSystemsIT {
                 .endsWith("user::r--\nuser:4712:r--\ngroup::---\nmask::r--\nother::---\n\nnew\nsecret\n");
     }
 
+    @Test
+    void givesTheGroupNoAccessIfTheGroupOrTheAclIsLost() throws Exception {
+        assertThat(run("""
+                install -d -o 4711 out; cd out
+                install -o 0 -g 4711 -m 600 /dev/null acl; setfacl -m u:4712:r acl
+                install -o 4711 -g 4712 -m 640 /dev/null group; install -o 4711 -g 4712 -m 664 /dev/null public
+                for name in *; do put "$name" 1; done
+                as_user kadmos sync "kv:$P" .; stat -c '%n %a' *
+                """)).contains("cannot keep the ACL", "cannot set the gid")
+                .endsWith("acl 600\ngroup 600\npublic 644\n");
+    }
+
+    @Test
+    void fetchesWithAUmaskThatLeavesNoExecutePermission() throws Exception {
+        assertThat(run("""
+                install -d -o 4711 out; put sub/a 1
+                umask 177; as_user kadmos sync "kv:$P" out; stat -c %a out/sub out/sub/a
+                """)).endsWith("700\n600\n");
+    }
+
+    @Test
+    void passesJavasOptionsToItsCommandAndStopsItAtASignal() throws Exception {
+        assertThat(run("""
+                put a 1
+                JAVA_TOOL_OPTIONS=-Xlog:gc kadmos sync "kv:$P" out --follow -- \\
+                  sh -c 'echo "inherited $JAVA_TOOL_OPTIONS"; echo $$ > pid; exec sleep 600' &
+                await . pid; kill $!; wait $! || true
+                status kill -0 "$(cat pid)"
+                """)).contains("inherited -Xlog:gc").endsWith("exit code 1\n");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"umask 077;", "as_user"})
     void keepsTheSetGroupIdBitOfNewFolders(String caller) throws Exception {
@@ -175,14 +206,13 @@ final class SyncFileSystemsIT {
                 git add -f config/public.key
                 status kadmos sync config "kv:$P" --dry-run
                 GIT_DIR=. status kadmos sync . "kv:$P" --exclude=/dist/ --exclude=local
-                ln -s .env config/link
-                status kadmos sync config "kv:$P" --exclude=.env --exclude=local --copy-links
-                rm config/link
+                GIT_LITERAL_PATHSPECS=1 status kadmos sync config "kv:$P" --exclude=.env
                 kadmos sync config "kv:${P}excluded/" --exclude=.env --exclude=local > /dev/null
                 kadmos sync config "kv:${P}allowed/" --allow-ignored > /dev/null
                 kadmos sync dist "kv:${P}dist/"; kadmos sync dist/deep "kv:${P}deep/"
                 """)).doesNotContain("Warning").containsSubsequence("--allow-ignored: .env, module/local\nexit code 1",
-                "--allow-ignored: config/.env\nexit code 1", "--allow-ignored: link\nexit code 1", "4 added", "6 added",
+                "--allow-ignored: config/.env\nexit code 1", "--allow-ignored: module/local\nexit code 1", "4 added",
+                "6 added",
                 "added deep/.env", "added .env");
     }
 
