@@ -41,7 +41,7 @@ final class TransactionsIT extends ClientScenario {
                 () -> client.transact(List.of(first, Operation.put("none/b", "2", WriteOption.ifAbsent())))))
                 .returns(412, KadmosException::status).returns(false, KadmosException::isOutcomeUnknown)
                 .returns("/problems/precondition-failed", KadmosException::type).hasMessageEndingWith("for none/b");
-        assertThat(failureOf(() -> client.transact(List.of(first, Operation.put("none/b", new byte[70_000])))))
+        assertThat(failureOf(() -> client.transact(List.of(first, Operation.put("none/b", new byte[600_000])))))
                 .returns(413, KadmosException::status).hasMessageStartingWith("then[1]");
         assertThat(other.keys("none/")).containsExactly("none/b");
     }

@@ -266,7 +266,7 @@ final class TransactionIT {
     void aFullHistoryKeepsTheLastEarlierValueAfterAFailedWriteAndShrinksOtherKeys() {
         String earlier = "v".repeat(8_000);
         List.of(earlier, "current").forEach(value -> node.put("/kv/trimmed/a", value, ADMIN));
-        node.put("/kv/too-large", "v".repeat(70_000), ADMIN);
+        node.put("/kv/too-large", "v".repeat(600_000), ADMIN);
         json(run("{'then':[{'put':'trimmed/a','text':'failed'},{'get':'too-large'}]}"), 413);
 
         List.of("1", "2", "3", "4").forEach(value -> node.put("/kv/trimmed/b", value, ADMIN));
