@@ -124,7 +124,7 @@ final class FilePermissions {
     }
 
     private static int get(String name, Path file) throws IOException {
-        int value = (Integer) Files.getAttribute(file, "unix:" + name);
+        int value = (Integer) Files.getAttribute(file, "unix:" + name, LinkOption.NOFOLLOW_LINKS);
         return name.equals("mode") ? value & ALL_BITS : value; // a mode also has the type of its file
     }
 
