@@ -1,20 +1,21 @@
 package io.kadmos.training;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringApplicationRunListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -28,8 +29,8 @@ public final class TrainingCluster {
 
     private TrainingCluster() {}
 
-    /** The ports of one node. */
-    record Ports(int client, int management, int peer, boolean hasTls) {
+    /** The HTTP ports of one node. */
+    record Ports(int client, int management, boolean hasTls) {
 
         String clientUrl() {
             return (hasTls ? "https" : "http") + "://127.0.0.1:" + client;
@@ -44,31 +45,58 @@ public final class TrainingCluster {
     public static void run(Consumer<String[]> startNode) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("kadmos-training-");
         SpringApplication.getShutdownHandlers().add(() -> FileSystemUtils.deleteRecursively(directory.toFile()));
-        List<Ports> cluster = freePorts();
         String secret = UUID.randomUUID().toString();
         TrainingCredentials credentials = TrainingCredentials.writeTo(directory);
-        for (Ports node : cluster) {
-            startNode.accept(Stream.concat(arguments(node, cluster, directory, secret), security(node, credentials))
-                    .toArray(String[]::new));
+        List<DatagramSocket> reserved = new ArrayList<>();
+        while (reserved.size() < NODES) {
+            reserved.add(new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1")));
+        }
+        List<Integer> peers = reserved.stream().map(DatagramSocket::getLocalPort).toList();
+        List<Ports> cluster = new ArrayList<>();
+        for (int i = 0; i < NODES; i++) {
+            boolean hasTls = i < NODES - 1;
+            String[] arguments = Stream
+                    .concat(arguments(peers.get(i), peers, directory, secret), security(hasTls, credentials))
+                    .toArray(String[]::new);
+            Environment node = start(() -> startNode.accept(arguments), reserved.get(i));
+            cluster.add(new Ports(node.getRequiredProperty("local.server.port", Integer.class),
+                    node.getRequiredProperty("local.management.port", Integer.class), hasTls));
         }
         new TrainingLoad(cluster, credentials).run();
     }
 
-    private static Stream<String> security(Ports node, TrainingCredentials credentials) {
+    /**
+     * Starts a node, and returns its environment. Another program can take a free port at any time, so the node chooses
+     * its own HTTP ports. Its UDP port must be known to the other nodes, and stays reserved until its beans exist.
+     */
+    private static Environment start(Runnable node, DatagramSocket reserved) {
+        CompletableFuture<Environment> environment = new CompletableFuture<>();
+        SpringApplication.withHook(_ -> new SpringApplicationRunListener() {
+
+            @Override
+            public void contextLoaded(ConfigurableApplicationContext context) {
+                reserved.close();
+                environment.complete(context.getEnvironment());
+            }
+        }, node);
+        return environment.resultNow();
+    }
+
+    private static Stream<String> security(boolean hasTls, TrainingCredentials credentials) {
         Stream<String> tokens = Stream.of("--kadmos.http.auth.mode=token",
                 "--kadmos.http.auth.tokens-file=" + credentials.tokensFile());
         Stream<String> tls = Stream.of("--server.ssl.bundle=web", "--spring.ssl.bundle.pem.web.reload-on-update=true",
                 "--spring.ssl.bundle.pem.web.keystore.certificate=" + credentials.tlsFile(),
                 "--spring.ssl.bundle.pem.web.keystore.private-key=" + credentials.tlsFile());
-        return node.hasTls() ? Stream.concat(tokens, tls) : tokens;
+        return hasTls ? Stream.concat(tokens, tls) : tokens;
     }
 
-    private static Stream<String> arguments(Ports node, List<Ports> cluster, Path directory, String secret) {
+    private static Stream<String> arguments(int node, List<Integer> cluster, Path directory, String secret) {
         return Stream.of(
                 "--server.address=127.0.0.1",
-                "--server.port=" + node.client(),
+                "--server.port=0",
                 "--management.server.address=127.0.0.1",
-                "--management.server.port=" + node.management(),
+                "--management.server.port=0",
                 "--kadmos.node.name=" + name(node),
                 "--kadmos.node.data-dir=" + directory.resolve(name(node)),
                 "--kadmos.node.stop-delay=0s",
@@ -79,33 +107,15 @@ public final class TrainingCluster {
                         + cluster.stream().map(TrainingCluster::name).collect(Collectors.joining(",")),
                 "--kadmos.peer.bind-host=127.0.0.1",
                 "--kadmos.peer.advertised-host=127.0.0.1",
-                "--kadmos.peer.port=" + node.peer(),
+                "--kadmos.peer.port=" + node,
                 "--kadmos.peer.seeds="
-                        + cluster.stream().map(each -> "127.0.0.1:" + each.peer()).collect(Collectors.joining(",")),
+                        + cluster.stream().map(each -> "127.0.0.1:" + each).collect(Collectors.joining(",")),
                 "--kadmos.storage.high-watermark=100%",
                 "--kadmos.http.request-deadline=30s",
                 "--kadmos.limits.heap-share=" + 100 / NODES + "%");
     }
 
-    private static String name(Ports node) {
-        return "node-" + node.peer();
-    }
-
-    /** Holds all sockets until the end, so that no port is returned twice. */
-    private static List<Ports> freePorts() throws IOException {
-        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
-        List<Closeable> sockets = new ArrayList<>();
-        List<Ports> ports = new ArrayList<>();
-        for (int i = 0; i < NODES; i++) {
-            ServerSocket client = new ServerSocket(0, 1, loopback);
-            ServerSocket management = new ServerSocket(0, 1, loopback);
-            DatagramSocket peer = new DatagramSocket(0, loopback);
-            sockets.addAll(List.of(client, management, peer));
-            ports.add(new Ports(client.getLocalPort(), management.getLocalPort(), peer.getLocalPort(), i < NODES - 1));
-        }
-        for (Closeable socket : sockets) {
-            socket.close();
-        }
-        return ports;
+    private static String name(int peerPort) {
+        return "node-" + peerPort;
     }
 }

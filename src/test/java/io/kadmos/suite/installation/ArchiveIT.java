@@ -105,6 +105,13 @@ final class ArchiveIT {
     }
 
     @Test
+    void aFailedTrainingNamesItsCause() throws Exception {
+        assertThat(run("JAVA_OPTS=\"$JAVA_OPTS -Dkadmos.unheard=1\" kadmos train || echo status $?"))
+                .contains("unknown setting kadmos.unheard", "the training failed", "status 1")
+                .doesNotContain("Skipping");
+    }
+
+    @Test
     void threeNodesRunWithTheExampleSettingsAndTheCacheUntilItIsOutdated() throws Exception {
         assertThat(run("KADMOS_HTTP_AUTH_MODE=token kadmos train")).as("a node's variables do not disturb the training")
                 .contains("Created ");
