@@ -41,14 +41,14 @@ public final class EarlierAttempts {
     private final KeyOperations store;
     private final Node node;
     private final NodeCalls calls;
-    private final RepeatedPuts repetitions;
+    private final RepeatedWrites repetitions;
     private final Results results;
 
     EarlierAttempts(KeyOperations store, Node node, NodeCalls calls, LargeValues large, GatewaySettings settings) {
         this.store = store;
         this.node = node;
         this.calls = calls;
-        this.repetitions = new RepeatedPuts(store, large);
+        this.repetitions = new RepeatedWrites(store, large);
         this.results = new Results(settings.maxValueBytes());
     }
 
@@ -63,7 +63,7 @@ public final class EarlierAttempts {
         Optional<Written> earlier = find(Action.PUT, write);
         if (earlier.isPresent()) {
             report(Action.PUT, write, repetitions.requireSameValue(requester, key, earlier.get(), sent.length(),
-                    RepeatedPuts.checksummed(sent.bytes())));
+                    RepeatedWrites.checksummed(sent.bytes())));
         }
         return earlier;
     }

@@ -30,10 +30,10 @@ import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
-import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Results;
 import io.kadmos.service.value.Lease;
+import io.kadmos.service.value.LiteralJson;
 
 /**
  * Locks with a {@link Lease}. Their renewal and release are safe to retry, and fail once the lock has been lost.
@@ -81,9 +81,8 @@ public final class LeaseService {
 
     /** Acquires a lock with a new lease, unless the holder already has the lock with a lease. */
     public Acquisition acquire(Requester requester, Key key, Body holder, WriteOptions options) throws IOException {
-        // A recognized retry must name the lease of the first attempt, even if that lease has ended.
-        Lease offered = new Lease(options.idempotencyKey().map(given -> OperationIds.hash(given, "LEASE", key).high())
-                .orElseGet(random::nextLong));
+        Lease offered = options.idempotencyKey().map(given -> LockService.leaseOf(given, key))
+                .orElseGet(() -> new Lease(random.nextLong()));
         Marks marks = Marks.parse(holder.contentType()).asLock(offered.text());
         if (!marks.fits()) {
             throw new Problem(Kind.BAD_REQUEST, "the Content-Type of a lock with a lease must be at most "
@@ -102,8 +101,8 @@ public final class LeaseService {
     /** Finds the lease after a write whose value has already been replaced, as by a repetition of the request. */
     private Optional<Lease> leaseOfHolder(Requester requester, Key key, Body holder) {
         try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
-            return found.get().map(Read.Value::body).filter(body -> body.value().equals(holder.value()))
-                    .flatMap(Lease::of);
+            return found.get().map(Read.Value::body)
+                    .filter(body -> LiteralJson.isEquivalent(body.value(), holder.value())).flatMap(Lease::of);
         } catch (Problem problem) { // the lock has been written, so the failure must not say "not applied"
             throw new Problem(Kind.OUTCOME_UNKNOWN, "the lock was acquired, but its lease could not be read ("
                     + problem.getMessage() + "); repeat the request").with("retryable", true);

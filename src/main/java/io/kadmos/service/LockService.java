@@ -36,6 +36,7 @@ import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.ClientWrite;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.OperationIds;
 import io.kadmos.service.store.ReadThenWrite;
 import io.kadmos.service.store.Results;
 import io.kadmos.service.value.Lease;
@@ -61,6 +62,7 @@ public final class LockService {
     private final TerraformStates states;
     private final Results results;
     private final ReadThenWrite releases;
+    private final RepeatedWrites repetitions;
 
     LockService(KeyOperations store, PolicyEnforcer policies, LargeValues large, Admission admission,
             GatewaySettings settings) {
@@ -70,6 +72,7 @@ public final class LockService {
         this.states = new TerraformStates(store, large);
         this.results = new Results(settings.maxValueBytes());
         this.releases = new ReadThenWrite(store, MAX_ATTEMPTS);
+        this.repetitions = new RepeatedWrites(store, large);
     }
 
     /** The result of a lock request. */
@@ -150,10 +153,19 @@ public final class LockService {
                 .write(new ClientWrite(requester.whileAllowed(Action.UPDATE, key), key, ClientWrite.Kind.LOCK,
                         options, new ClientWrite.Apply(acquisition)));
         if (outcome instanceof Written written) {
+            if (written.applied().isReplay() && options.idempotencyKey().isPresent()) {
+                repetitions.requireSameHolder(requester, key, written, holder.value(),
+                        leaseOf(options.idempotencyKey().get(), key));
+            }
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written.applied()));
         }
         return reserve(requester,
                 outcome instanceof Refused(Held held) ? held : new Done(results.written(outcome, true)));
+    }
+
+    /** The lease of a new lock. A retry must name the lease of its first attempt, even if that lease has ended. */
+    static Lease leaseOf(String idempotencyKey, Key key) {
+        return new Lease(OperationIds.hash(idempotencyKey, "LEASE", key).high());
     }
 
     /** Releases the lock of the holder that a claim identifies, or any lock if the claim is empty. */
@@ -247,6 +259,11 @@ public final class LockService {
 
     static boolean isSameHolder(Bytes claim, Bytes stored) {
         return claim.equals(stored) || id(claim).filter(id -> id(stored).equals(Optional.of(id))).isPresent();
+    }
+
+    /** Like {@link #isSameHolder}, for a retry, whose client may have serialized its JSON again. */
+    static boolean mayBeSameHolder(Bytes claim, Bytes stored) {
+        return isSameHolder(claim, stored) || LiteralJson.isEquivalent(claim, stored);
     }
 
     /** The JSON text of the member {@code ID}, if the value is an object and has a number or text there. */

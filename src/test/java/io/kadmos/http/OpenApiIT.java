@@ -3,15 +3,12 @@ package io.kadmos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +69,8 @@ final class OpenApiIT {
             new Call("post", KEY, "/kv/lock?lock&ttl=1h&wait=1ms", "two", 423),
             new Call("put", KEY, "/kv/json", "{\"a\":1}", 201),
             new Call("patch", KEY, "/kv/json", "{\"a\":2}", 204).with(PATCH),
+            new Call("patch", KEY, "/kv/json", "{\"b\":1}", 204).with(PATCH, "Idempotency-Key: a"),
+            new Call("patch", KEY, "/kv/json", "{\"b\":2}", 422).with(PATCH, "Idempotency-Key: a"),
             new Call("patch", KEY, "/kv/json", "{", 400).with(PATCH),
             new Call("patch", KEY, "/kv/nothing", "{}", 404).with(PATCH),
             new Call("patch", KEY, "/kv/a", "{}", 409).with(PATCH),
@@ -100,6 +99,8 @@ final class OpenApiIT {
             Call.post(KEYS, "", "{\"get\":\"a\"}", 415),
             Call.post("/txn", "", "{\"then\":[{\"put\":\"t\",\"text\":\"1\"},{\"get\":\"t\"},{\"get\":\"u\"}]}", 200),
             Call.post("/txn", "", "{\"if\":[{\"key\":\"t\",\"ifNoneMatch\":\"*\"}]}", 412),
+            Call.post("/txn", "", "{\"then\":[{\"delete\":\"v\"}]}", 200).with("Idempotency-Key: a"),
+            Call.post("/txn", "", "{\"else\":[{\"delete\":\"v\"}]}", 422).with("Idempotency-Key: a"),
             Call.post("/txn", "", "{\"iff\":[]}", 400),
             Call.post("/txn", "", "{\"then\":[{\"put\":\"u\",\"text\":\"1\",\"ttl\":\"keep\"}]}", 409),
             Call.post("/txn", "", " ".repeat(5 << 20), 413),
@@ -161,8 +162,6 @@ final class OpenApiIT {
 
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
-    private record Response(int status, HttpHeaders headers, String body) {}
-
     private record Call(String method, String path, String target, String body, int status, List<String> headers) {
 
         Call(String method, String path, String target, String body, int status) {
@@ -189,6 +188,10 @@ final class OpenApiIT {
             String query = operation.equals(new Operation("post", KEY)) ? "?add=1" : "";
             return new Call(operation.method(), operation.path(),
                     target + (NEEDS_KEY.contains(target) ? "?key=a" : query), NO_BODY, status);
+        }
+
+        OpenApiReply sendTo(RunningGateway gateway) {
+            return OpenApiReply.of(gateway, method, target, body, headers);
         }
 
         Call with(String... more) {
@@ -304,7 +307,7 @@ final class OpenApiIT {
             operations.stream().filter(each -> each.path().equals(KEY))
                     .forEach(each -> happens(Call.of(each, 503), gateway));
             for (String method : List.of("post", "patch")) {
-                assertThat(reply(Call.of(new Operation(method, KEY), 503), gateway).body())
+                assertThat(Call.of(new Operation(method, KEY), 503).sendTo(gateway).body())
                         .contains("\"outcome\":\"not-applied\"", "\"retryable\":true");
             }
             Runnable release = gateway.holdUpLoop();
@@ -370,7 +373,7 @@ final class OpenApiIT {
     }
 
     private void happens(Call call, RunningGateway gateway) {
-        Response reply = reply(call, gateway);
+        OpenApiReply reply = call.sendTo(gateway);
         assertThat(reply.status()).as(call.method() + " " + call.target() + ": " + reply.body())
                 .isEqualTo(call.status());
         Operation operation = new Operation(call.method(), call.path());
@@ -390,23 +393,5 @@ final class OpenApiIT {
     private static List<Operation> operationsWith(int status) {
         return OpenApiDocument.operations().filter(Operation::isStandard)
                 .filter(each -> !each.response(status).isMissingNode()).toList();
-    }
-
-    private static Response reply(Call call, RunningGateway gateway) {
-        String[] headers = call.headers().toArray(String[]::new);
-        if (call.path().equals(EVENTS)) {
-            HttpResponse<Stream<String>> reply = gateway.lines(call.target(), headers);
-            try (Stream<String> lines = reply.body()) {
-                return new Response(reply.statusCode(), reply.headers(), firstParagraph(lines));
-            }
-        }
-        HttpResponse<String> reply = gateway.send(call.method().toUpperCase(Locale.ROOT), call.target(), call.body(),
-                headers);
-        return new Response(reply.statusCode(), reply.headers(), reply.body());
-    }
-
-    /** Reads one event or a problem document, because an event stream never ends. */
-    private static String firstParagraph(Stream<String> lines) {
-        return lines.takeWhile(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
     }
 }

@@ -177,7 +177,7 @@ final class TransactionIT {
         assertThat(retry.headers().firstValue("Idempotent-Replayed")).contains("true");
         HttpResponse<String> other = node.send("POST", "/txn", "{\"then\":[{\"put\":\"team/secret\",\"text\":\"\"}]}",
                 WRITER, "Idempotency-Key: same");
-        assertThat(other.statusCode()).isEqualTo(403);
+        assertThat(other.statusCode()).isEqualTo(422);
         assertThat(other.body()).doesNotContain("hidden");
         assertThat(run("{'then':[{'put':'team/other','text':''}]}", "Idempotency-Key: same").headers().map())
                 .doesNotContainKey("Idempotent-Replayed");
@@ -190,9 +190,6 @@ final class TransactionIT {
             get a, put a, get a, get b    | get b, get a, put a, get a    | 200B 200A 204 200new
             get a, put a, get b           | put a, get a, get b           | 204 409 200B
             put a, get a, get b           | get a, put a, get b           | 409 204 200B
-            get a, put b                  | get b, put a                  | 409 409
-            get a, get b, put c           | put a, get a, get b, delete c | 409 200A 200B 409
-            get a, get a, get b, delete c | get b, get b, get a, delete c | 200B 409 200A 204
             """)
     void aRetryGetsTheResultsOfItsOwnKeys(String first, String retry, String results) {
         String prefix = "retried/" + (first + retry).hashCode() + "/";

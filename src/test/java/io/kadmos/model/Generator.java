@@ -117,6 +117,7 @@ final class Generator {
         steps.add(new Step.Interleave(send(transaction()), random.nextInt(2), send(request(Kind.SNAPSHOT)), 0));
         steps.addAll(Mistakes.about(name(), text(pick(sizes)), pick(List.of(Kind.COPY, Kind.MOVE))));
         steps.add(new Step.Send(request(pick(Mistakes.UNCONFIRMED)), Fault.UNKNOWN, -1));
+        steps.addAll(Mistakes.reusedKeys(name()));
         return steps;
     }
 

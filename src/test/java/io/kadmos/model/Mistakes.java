@@ -1,5 +1,6 @@
 package io.kadmos.model;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,5 +27,29 @@ final class Mistakes {
                 Request.of(Kind.MISSPELT, file, other), Request.of(Kind.OVERSIZED, file, null),
                 Request.of(Kind.PUT, folder, new Text("", 0)),
                 Request.of(transfer, folder, null).between(folder, "e/")).<Step>map(Step.Send::new).toList();
+    }
+
+    /** Sends each kind of update, lock and transaction, then its idempotency key with other content, then a retry. */
+    static List<Step> reusedKeys(String file) {
+        Request delete = Request.of(Kind.DELETE, file, null);
+        Request json = Request.of(Kind.PUT, file, new Text("{}", 0));
+        return Stream.of(Kind.APPEND, Kind.PATCH, Kind.LOCK, Kind.LEASE, Kind.TRANSACTION).flatMap(kind -> {
+            Request first = keyed(kind, file, 1);
+            return Stream.of(kind.isLock() ? delete : json, first,
+                    kind == Kind.LEASE ? renewal(file) : Request.of(Kind.HEAD, file, null), keyed(kind, file, 2),
+                    first);
+        }).<Step>map(Step.Send::new).toList();
+    }
+
+    private static Request keyed(Kind kind, String file, int number) {
+        Text body = new Text("{\"n\":" + number + "}", 0);
+        return (kind == Kind.TRANSACTION
+                ? Request.of(kind, "", null).with(List.of(Request.of(Kind.PUT, file, body)))
+                : Request.of(kind, file, body)).with(new Options(Tokens.ADMIN, null, Condition.NONE, "reused-" + kind));
+    }
+
+    private static Request renewal(String file) {
+        return Request.of(Kind.RENEW, file, null)
+                .with(new Options(Tokens.ADMIN, Duration.ofMinutes(10), Condition.NONE, null));
     }
 }

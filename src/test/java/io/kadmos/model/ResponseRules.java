@@ -26,6 +26,11 @@ record ResponseRules(Exchange exchange, Retries retries) {
         if (retries.checkRepetition(exchange)) {
             return;
         }
+        if (retries.isReuse(exchange)) {
+            require(exchange.status() == 422 && exchange.changes.isEmpty(),
+                    "other content with a used idempotency key is refused", exchange);
+            return;
+        }
         switch (request.kind()) {
             case GET, HEAD, LIST, VALUES, SNAPSHOT, PROPFIND, EXPORT -> new ReadRules(exchange).check();
             case OPTIONS, PROPPATCH -> require(exchange.status() != 0, "only a download breaks off", exchange);
@@ -34,7 +39,10 @@ record ResponseRules(Exchange exchange, Retries retries) {
             case IMPORT -> checkImport();
             case BATCH -> checkBatch();
             case TRANSACTION -> {
-                if (new TransactionRules(exchange).hasRunThen()) {
+                if (exchange.status() == 422) {
+                    require(exchange.changes.isEmpty() && retries.hadOtherConditions(exchange),
+                            "a retry is not refused", exchange);
+                } else if (new TransactionRules(exchange).hasRunThen()) {
                     checkLines(TransactionRules.results(exchange));
                 }
             }

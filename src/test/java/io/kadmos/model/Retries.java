@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.kadmos.model.Exchange.Change;
@@ -17,6 +18,7 @@ final class Retries {
 
     private final Map<String, Instant> applied = new HashMap<>();
     private final Map<String, String> versions = new HashMap<>();
+    private final Map<String, Exchange> appliedBy = new HashMap<>();
     private final Map<String, String> pinnedKeys = new HashMap<>();
     private final Map<Request, Exchange> succeeded = new HashMap<>();
     private final Map<Request, List<Exchange>> attempts = new HashMap<>();
@@ -52,6 +54,7 @@ final class Retries {
     private void require(String id, Exchange exchange, Change change) {
         Instant earlier = applied.put(id, change.time());
         versions.put(id, change.version());
+        appliedBy.put(id, exchange);
         Violation.require(earlier == null || earlier.plus(RECOGNIZED).isBefore(change.time()),
                 "a retry is applied at most once", exchange);
     }
@@ -86,6 +89,26 @@ final class Retries {
         return isFirstValue(put, value) && !value.content().equals(put.body().whole());
     }
 
+    /**
+     * Whether an applied update, lock or transaction had the same idempotency key and other content, and nothing has
+     * happened since that would hide this. A renewal hides nothing.
+     */
+    boolean isReuse(Exchange exchange) {
+        Request request = exchange.request;
+        Exchange first = appliedBy.get(request.options().idempotencyKey());
+        if (first == null || !isRecognized(request, exchange.began)) {
+            return false;
+        }
+        if (request.kind() == Request.Kind.TRANSACTION) {
+            return !first.request.lines().equals(request.lines());
+        }
+        Value left = first.atEnd().get(request.key());
+        return (request.kind().isUpdate() || request.kind().isLock()) && left != null
+                && !Objects.equals(first.request.body(), request.body()) && exchange.valuesOf(request.key())
+                        .anyMatch(value -> value.version().equals(left.version())
+                                || (request.kind() == Request.Kind.LEASE && value.type().equals(left.type())));
+    }
+
     /** Exception: a repeated put cannot be compared with a value that has lost a chunk. */
     boolean hasLostFirstValue(Exchange exchange) {
         return exchange.valuesOf(exchange.request.key())
@@ -103,6 +126,14 @@ final class Retries {
                 && exchange.hasSucceeded() && !exchange.isInterleaved) {
             succeeded.putIfAbsent(request, exchange);
         }
+    }
+
+    /** Whether another attempt of a transaction had other versions in its conditions, and so was another request. */
+    boolean hadOtherConditions(Exchange exchange) {
+        return attempts.getOrDefault(exchange.request, List.of()).stream()
+                .anyMatch(other -> !Objects.equals(other.lease, exchange.lease) || exchange.request.lines().stream()
+                        .anyMatch(line -> line.options().condition() == Request.Condition.CURRENT
+                                && !other.versionFor(line).equals(exchange.versionFor(line))));
     }
 
     void began(Exchange exchange) {

@@ -17,8 +17,9 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
 
 /**
  * Matches the stored outcome of a transaction with a retry. A retry has the same keys, but may have them in another
- * order, as when a client iterates over a hash map, or even have other operations. A client reads results by position,
- * so each position must get the result of its own key or none. Immutable.
+ * order, as when a client iterates over a hash map. If the result has no fingerprint, it may even have other
+ * operations. A client reads results by position, so each position must get the result of its own key or none.
+ * Immutable.
  */
 record Replay(Transaction retry, Committed first) {
 

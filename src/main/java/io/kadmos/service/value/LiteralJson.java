@@ -5,9 +5,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -25,6 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.format.Digests;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
@@ -37,6 +41,8 @@ public final class LiteralJson {
     /** The maximum nesting depth, because each level uses stack space. */
     static final int MAX_DEPTH = 500;
 
+    /** A longer number would take too long to convert, or would overflow. */
+    private static final Pattern SHORT_NUMBER = Pattern.compile("[-.0-9]{1,100}([eE][-+]?[0-9]{1,4})?");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -81,6 +87,47 @@ public final class LiteralJson {
             return Optional.empty();
         }
         return Optional.of(Bytes.wrap(edited.toByteArray()));
+    }
+
+    /**
+     * Whether two values have the same bytes, or are the same JSON apart from white space, escapes, the order of fields
+     * and the notation of numbers.
+     */
+    public static boolean isEquivalent(Bytes one, Bytes other) {
+        return one.equals(other) || digest(one).filter(digest -> digest(other).equals(Optional.of(digest))).isPresent();
+    }
+
+    private static Optional<Bytes> digest(Bytes value) {
+        return rewrite(value, (in, out) -> out.writeNumber(digest(in)));
+    }
+
+    /** The digests of an object's fields are added, so that their order has no effect. */
+    private static long digest(JsonParser in) {
+        JsonToken token = in.currentToken();
+        long digest = token.id();
+        switch (token) {
+            case START_OBJECT -> {
+                for (String name = in.nextName(); name != null; name = in.nextName()) {
+                    in.nextToken();
+                    digest += hash(digest(in) + ":" + name);
+                }
+            }
+            case START_ARRAY -> {
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    digest = hash(digest + "," + digest(in));
+                }
+            }
+            default -> digest = hash(token.isNumeric() ? "#" + normalized(in.getString()) : token + in.getString());
+        }
+        return digest;
+    }
+
+    private static String normalized(String number) {
+        return SHORT_NUMBER.matcher(number).matches() ? new BigDecimal(number).stripTrailingZeros().toString() : number;
+    }
+
+    private static long hash(String text) {
+        return ByteBuffer.wrap(Digests.of("SHA-256", text)).getLong();
     }
 
     /** Copies the value that starts at the current token. */

@@ -19,7 +19,7 @@ import io.kadmos.problem.Problem.Kind;
  * Changes a JSON value as RFC 7396 says: members of the patch replace those of the value, objects are merged, and null
  * removes a member. Numbers keep their digits. Immutable, callable from any thread.
  */
-public record MergePatch(JsonNode patch, int maxValueBytes) implements ValueUpdate {
+public record MergePatch(JsonNode patch, int maxValueBytes) implements ValueUpdate, ValueUpdate.Traceable {
 
     public static final String CONTENT_TYPE = "application/merge-patch+json";
     /** The limit of a patch, which is held as a tree. The value is streamed and may fill a record. */
@@ -58,6 +58,13 @@ public record MergePatch(JsonNode patch, int maxValueBytes) implements ValueUpda
         return merged.length() > maxValueBytes
                 ? new Next.None(Cause.TOO_LARGE)
                 : new Next.Value(ValueUpdate.changed(present, merged));
+    }
+
+    /** A patch changes nothing in its own result. */
+    @Override
+    public boolean mayHaveProduced(Body value) {
+        return LiteralJson.rewrite(value.value(), (in, out) -> merge(in, patch, out))
+                .filter(again -> LiteralJson.isEquivalent(again, value.value())).isPresent();
     }
 
     /** The function MergePatch of RFC 7396 §2. The parser bounds how deep both are. */

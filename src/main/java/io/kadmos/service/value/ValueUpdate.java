@@ -22,6 +22,13 @@ import io.kadmos.problem.Problem.Kind;
 public sealed interface ValueUpdate extends Function
         permits ValueUpdate.Add, ValueUpdate.Append, ValueUpdate.Touch, MergePatch {
 
+    /** An update that its result shows, so that a repetition can be compared with the first attempt. */
+    interface Traceable {
+
+        /** False only if this update cannot have left a key with this value. */
+        boolean mayHaveProduced(Body value);
+    }
+
     /** Adds to a decimal integer of up to 64 bits; no value counts as 0. */
     record Add(long summand) implements ValueUpdate {
 
@@ -78,7 +85,7 @@ public sealed interface ValueUpdate extends Function
     }
 
     /** Appends bytes up to a size limit. A missing key counts as an empty value. */
-    record Append(Body more, int maxBytes) implements ValueUpdate {
+    record Append(Body more, int maxBytes) implements ValueUpdate, Traceable {
 
         @Override
         public Next apply(@Nullable Body present) {
@@ -98,6 +105,14 @@ public sealed interface ValueUpdate extends Function
             byte[] all = Arrays.copyOf(present.value().array(), length + more.value().length());
             System.arraycopy(more.value().array(), 0, all, length, more.value().length());
             return new Next.Value(changed(present, Bytes.wrap(all)));
+        }
+
+        @Override
+        public boolean mayHaveProduced(Body value) {
+            byte[] all = value.value().array();
+            byte[] end = more.value().array();
+            return all.length >= end.length
+                    && Arrays.equals(all, all.length - end.length, all.length, end, 0, end.length);
         }
     }
 

@@ -65,8 +65,8 @@ final class LockFreeRead {
         /** The keys had these values at one moment, and they select a list without writes. */
         record Unchanged(LockedKeys values) implements Ending {}
 
-        /** An earlier request with the same retry ID has stored this result. */
-        record Replayed(TransactionOutcome.Committed result) implements Ending {}
+        /** An earlier request with the same retry ID has stored its result. */
+        record Replayed(TransactionOutcome result) implements Ending {}
 
         /** The transaction will probably write, or its keys keep changing. */
         record NeedsLocks() implements Ending {}
@@ -161,7 +161,7 @@ final class LockFreeRead {
     }
 
     private void collected(LockedKeys values, Map<Key, Stamp> previous, Map<Key, Stamp> stamps) {
-        Optional<TransactionOutcome.Committed> earlier = values.earlierOutcome();
+        Optional<TransactionOutcome> earlier = values.earlierOutcome();
         if (earlier.isPresent()) {
             done.accept(new Ending.Replayed(earlier.get()));
         } else if (failure != null) {

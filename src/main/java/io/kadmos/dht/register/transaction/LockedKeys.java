@@ -119,10 +119,10 @@ final class LockedKeys {
         return steps.stream().filter(step -> step.key().equals(key)).findFirst().orElse(null) instanceof Step.Get;
     }
 
-    /** The result of an earlier request with the transaction's retry ID. */
-    Optional<Committed> earlierOutcome() {
+    /** The outcome if an earlier request with the transaction's retry ID has stored its result. */
+    Optional<TransactionOutcome> earlierOutcome() {
         return Optional.ofNullable(transaction.retry()).map(TransactionKeys::ofResult).map(bodies::get)
-                .map(TransactionCodec::readResult);
+                .map(stored -> TransactionCodec.readResult(transaction, stored));
     }
 
     List<FailedComparison> failedComparisons() {
@@ -182,7 +182,8 @@ final class LockedKeys {
         Committed outcome = new Committed(failed, results, false);
         if (transaction.retry() != null) {
             keys.put(TransactionKeys.ofResult(transaction.retry()), Optional.of(new CommittedWrite(version,
-                    TransactionCodec.ofResult(outcome), now.orElseThrow().plus(RESULT_TTL).toEpochMilli())));
+                    TransactionCodec.ofResult(transaction, outcome),
+                    now.orElseThrow().plus(RESULT_TTL).toEpochMilli())));
         }
         return new Ready(keys, outcome);
     }

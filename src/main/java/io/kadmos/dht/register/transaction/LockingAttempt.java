@@ -147,7 +147,7 @@ final class LockingAttempt {
      * needs no commit to return it.
      */
     private void evaluate(Version open) {
-        Optional<Committed> earlier = locked.earlierOutcome();
+        Optional<TransactionOutcome> earlier = locked.earlierOutcome();
         if (earlier.isPresent()) {
             abandon(open, earlier.get());
         } else if (failure != null) {

@@ -32,7 +32,8 @@ import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
  * record   0x00 while it is open, or 0x02 if it has a guard; then
  *          0x01, n u16, n × (key, kind u8: 0 unchanged, 1 delete, 2 put,
  *          version unless unchanged, and for a put: expiry u64, body)
- * result   0x01, n u16, n × (index u16, key, 0x00 | 0x01 version), m u16, m × (key, kind u8, rest)
+ * result   0x01, n u16, n × (index u16, key, 0x00 | 0x01 version), m u16, m × (key, kind u8, rest),
+ *          fingerprint u64, which 0.13.0 neither writes nor reads
  * rest     kind 0, an absent key: nothing; 1, a value: version, expiry u64, body;
  *          2, a put, and 3, a delete: version, expiry u64, created u8, fencing token u64 or 0
  * </pre>
@@ -98,7 +99,7 @@ public final class TransactionCodec {
     }
 
     /** The value from which a retry gets the result of a transaction. */
-    static Body ofResult(Committed outcome) {
+    static Body ofResult(Transaction request, Committed outcome) {
         ByteBuffer out = allocate(IntStream.concat(outcome.failed().stream().mapToInt(each -> size(each.key(), null)),
                 outcome.results().stream().mapToInt(each -> size(each.key(),
                         each instanceof Result.Got got ? got.value().map(Read.Value::body).orElse(null) : null))));
@@ -109,7 +110,7 @@ public final class TransactionCodec {
         }
         out.putShort((short) outcome.results().size());
         outcome.results().forEach(result -> write(result, write(result.key(), out)));
-        return body(out);
+        return body(out.putLong(Fingerprint.of(request)));
     }
 
     private static void write(Result result, ByteBuffer out) {
@@ -134,8 +135,8 @@ public final class TransactionCodec {
         return out.putLong(expiresAt == null ? RecordHeader.NEVER : expiresAt.toEpochMilli());
     }
 
-    /** Reads a stored result, as that of a retry. */
-    static Committed readResult(Body stored) {
+    /** Reads a stored result, as the outcome of a later request with the same retry ID. */
+    static TransactionOutcome readResult(Transaction request, Body stored) {
         ByteBuffer in = open(stored);
         List<FailedComparison> failed = new ArrayList<>();
         for (int left = in.getShort(); left > 0; left--) {
@@ -146,7 +147,9 @@ public final class TransactionCodec {
         for (int left = in.getShort(); left > 0; left--) {
             results.add(readResult(readKey(in), in.get(), in));
         }
-        return new Committed(failed, results, true);
+        return in.hasRemaining() && in.getLong() != Fingerprint.of(request)
+                ? new TransactionOutcome.RetryIdReused()
+                : new Committed(failed, results, true);
     }
 
     private static Result readResult(Key key, int kind, ByteBuffer in) {

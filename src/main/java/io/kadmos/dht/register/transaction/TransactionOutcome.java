@@ -23,6 +23,9 @@ public sealed interface TransactionOutcome {
             implements
                 TransactionOutcome {}
 
+    /** Another transaction has stored its result under the same retry ID. */
+    record RetryIdReused() implements TransactionOutcome {}
+
     /** The review refused the list. */
     record Rejected(Refused.Reason reason) implements TransactionOutcome {}
 

@@ -107,9 +107,9 @@ record TransactionRecords(RegisterClient registers) {
     }
 
     /** Stores the result of a transaction that writes nothing else, unless a result exists (protocol.md X7). */
-    void storeResult(OpId retry, TransactionOutcome.Committed result, Deadline deadline, Consumer<WriteOutcome> done) {
+    void storeResult(OpId retry, Body result, Deadline deadline, Consumer<WriteOutcome> done) {
         write(TransactionKeys.ofResult(retry), Conditions.NONE.andUnchanged(Optional.empty()),
-                store(TransactionCodec.ofResult(result), LockedKeys.RESULT_TTL), deadline, done);
+                store(result, LockedKeys.RESULT_TTL), deadline, done);
     }
 
     void commit(Version transaction, Version open, SequencedMap<Key, Optional<CommittedWrite>> keys, Deadline deadline,

@@ -7,7 +7,7 @@ final class LostLeaseIgnoresResultMutant {
 
     private LostLeaseIgnoresResultMutant() {}
 
-    static Optional<TransactionOutcome.Committed> earlierOutcome(LockedKeys keys) {
+    static Optional<TransactionOutcome> earlierOutcome(LockedKeys keys) {
         return keys.earlierOutcome().filter(_ -> keys.failedComparisons().isEmpty());
     }
 }

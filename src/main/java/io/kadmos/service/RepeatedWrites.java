@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
@@ -21,14 +22,17 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.value.Lease;
+import io.kadmos.service.value.LiteralJson;
 import io.kadmos.service.value.Representation;
+import io.kadmos.service.value.ValueUpdate;
 
 /**
- * Tells the retry of a put from another value with the same idempotency key, which would be acknowledged and dropped.
- * A first attempt stores nothing for this purpose, so a repetition is compared with the key's value, if that is still
- * the first attempt's. Thread-safe; blocks only for a repetition.
+ * Tells a retry from other content with the same idempotency key, which would be acknowledged and dropped. A first
+ * attempt stores nothing for this purpose, so a repetition is compared with the key's value, if that is still the first
+ * attempt's. Thread-safe; blocks only for a repetition.
  */
-record RepeatedPuts(KeyOperations store, LargeValues large) {
+record RepeatedWrites(KeyOperations store, LargeValues large) {
 
     /** A stream that remembers enough to compare the bytes that have passed. */
     static CheckedInputStream checksummed(InputStream bytes) {
@@ -68,15 +72,60 @@ record RepeatedPuts(KeyOperations store, LargeValues large) {
             return written;
         }
         sent.transferTo(OutputStream.nullOutputStream());
+        requireFirstValue(requester, key, written, first -> hasBytes(requester, first, length, sent));
+        return written;
+    }
+
+    /**
+     * Returns the success of an update.
+     *
+     * @throws Problem if it is a repetition, and the update cannot have produced the value of the first attempt
+     */
+    Written requireSameUpdate(Requester requester, Key key, Written written, ValueUpdate sent) throws IOException {
+        if (written.applied().isReplay() && sent instanceof ValueUpdate.Traceable update) {
+            requireFirstValue(requester, key, written, update::mayHaveProduced);
+        }
+        return written;
+    }
+
+    /**
+     * Checks a repeated LOCK. Renewals change the version of a lock, but its lease still shows which request has
+     * acquired it. A PATCH may have changed all of its value but the {@code ID}.
+     *
+     * @param lease the one that the idempotency key gives a new lock
+     * @throws Problem if the first attempt has acquired the lock for another holder
+     */
+    void requireSameHolder(Requester requester, Key key, Written written, Bytes sent, Lease lease) throws IOException {
+        Comparison hasHolder = first -> LiteralJson.isEquivalent(first.value(), sent);
+        Body granted = written.applied().value();
+        if ((granted != null && !hasHolder.matches(granted)) || requireFirstValue(requester, key, written, hasHolder)
+                .filter(lock -> lease.isOn(lock) && !LockService.mayBeSameHolder(sent, lock.value())).isPresent()) {
+            throw reused();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Comparison {
+
+        boolean matches(Body first) throws IOException;
+    }
+
+    /** Compares a repetition with the key's value if that is the first attempt's. Returns the value in any case. */
+    private Optional<Body> requireFirstValue(Requester requester, Key key, Written written, Comparison sent)
+            throws IOException {
         try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             Body first = found.get().filter(value -> value.version().equals(written.applied().version()))
                     .map(Read.Value::body).orElse(null);
-            if (first != null && !hasBytes(requester, first, length, sent)) {
-                throw new Problem(Kind.IDEMPOTENCY_KEY_REUSED, "an earlier request with this Idempotency-Key has stored"
-                        + " another value; a new value must have a new Idempotency-Key");
+            if (first != null && !sent.matches(first)) {
+                throw reused();
             }
+            return found.get().map(Read.Value::body);
         }
-        return written;
+    }
+
+    private static Problem reused() {
+        return new Problem(Kind.IDEMPOTENCY_KEY_REUSED, "an earlier request with this Idempotency-Key has stored"
+                + " another value; a new value must have a new Idempotency-Key");
     }
 
     private boolean hasBytes(Requester requester, Body stored, long length, CheckedInputStream sent)
