@@ -126,7 +126,7 @@ public final class RestoreCommand implements CliAction {
     }
 
     private void restore(Content content, BackupScan backup, RestoreCheck check, Nodes nodes, Terminal terminal) {
-        // The backup of a prefix does not name that prefix. Only a full backup has policies, which concern all keys.
+        // The backup of a prefix may not name that prefix. Only a full backup has policies, which concern all keys.
         boolean isFolder = selection().isFull() && !backup.access().has("policies");
         List<String> present = (isFolder ? new Selection(check.folder(), Set.of()) : selection()).someExistingIn(nodes);
         String existing = consent(present, terminal);

@@ -52,7 +52,7 @@ public record Selection(String prefix, Set<String> keys) {
     /** A token with only the permission {@code admin} may not list keys, but may export them. */
     private List<String> someExported(String range, Nodes nodes) {
         Request export = new Request("GET", "/cluster/export").parameter("partial", "").parameter("includeCaches", "")
-                .prefix(range).slow();
+                .parameter("reportConsistency", "").prefix(range).slow();
         return nodes.send(export, response -> {
             List<String> found = new ArrayList<>();
             BackupScan scan = new BackupScan(response.successful().body());

@@ -74,10 +74,11 @@ final class BackupController {
         Backups.Options options = new Backups.Options(prefix, includesCaches, query.flag(Parameter.REPORT_CONSISTENCY));
         boolean succeeded = false;
         try {
-            succeeded = spools.send(request, response,
-                    out -> backups.exportTo(client(request, true), options,
-                            header -> open(header, request, response, out))
-                            || mayBePartial);
+            succeeded = spools.send(request, response, out -> {
+                End end = backups.exportTo(client(request, true), options,
+                        header -> open(header, request, response, out));
+                return (mayBePartial || !end.isPartial()) && (options.reportsConsistency() || !end.isInconsistent());
+            });
         } catch (Problem problem) {
             if (!response.isCommitted()) {
                 response.setHeader("Content-Encoding", null);
@@ -119,10 +120,10 @@ final class BackupController {
         return plain;
     }
 
-    /** The response to an import: the number of keys by outcome and, for a partial backup, what the file lacks. */
+    /** The response to an import: the number of keys by outcome, and the faults that the last line reports. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Summary(long imported, long skipped, long failed, @Nullable Long missing, @Nullable List<String> damaged,
-            @Nullable List<Integer> gaps) {}
+            @Nullable List<Integer> gaps, @Nullable Boolean consistent) {}
 
     @PostMapping("/cluster/import")
     Summary importBackup(HttpServletRequest request) throws IOException {
@@ -139,7 +140,8 @@ final class BackupController {
             Optional<End> partial = tally.partial();
             return new Summary(tally.imported(), tally.skipped(), tally.failed(),
                     partial.map(End::missing).orElse(null),
-                    partial.map(End::damaged).orElse(null), partial.map(End::gaps).orElse(null));
+                    partial.map(End::damaged).orElse(null), partial.map(End::gaps).orElse(null),
+                    tally.isInconsistent() ? false : null);
         } finally {
             ServedConnection.markStream(request, false);
         }

@@ -16,12 +16,14 @@ public sealed interface BackupLine {
     /**
      * The cluster of the backup, and the time at which the export began.
      *
-     * @param access the stored tokens and policies, which only a full export has, and which an import ignores
+     * @param prefix that of all keys; empty for a full export, and if 0.13.0 or an earlier version wrote the backup
+     * @param access the stored tokens and policies, which only a full export has, and which an import does not restore
      */
-    record Header(String cluster, String clusterId, Instant startedAt, Optional<Json> access) implements BackupLine {
+    record Header(String cluster, String clusterId, Instant startedAt, String prefix,
+            Optional<Json> access) implements BackupLine {
 
         public Header(String cluster, String clusterId, Instant startedAt) {
-            this(cluster, clusterId, startedAt, Optional.empty());
+            this(cluster, clusterId, startedAt, "", Optional.empty());
         }
     }
 
@@ -48,8 +50,10 @@ public sealed interface BackupLine {
      * @param missing the number of keys omitted because too many copies are corrupt, or a chunk is unreadable
      * @param damaged the first {@value #MAX_DAMAGED} omitted keys
      * @param gaps slots that may have had more keys, in corrupt disk blocks
+     * @param isInconsistent whether the keys are known not to be those of one moment
      */
-    record End(long keys, long missing, List<String> damaged, List<Integer> gaps) implements BackupLine {
+    record End(long keys, long missing, List<String> damaged, List<Integer> gaps,
+            boolean isInconsistent) implements BackupLine {
 
         static final int MAX_DAMAGED = 100;
 
@@ -61,7 +65,12 @@ public sealed interface BackupLine {
 
         /** The last line of a backup that lacks nothing. */
         public End(long keys) {
-            this(keys, 0, List.of(), List.of());
+            this(keys, 0, List.of(), List.of(), false);
+        }
+
+        /** Whether the export had to leave keys out. */
+        public boolean isPartial() {
+            return missing > 0 || !gaps.isEmpty();
         }
     }
 

@@ -92,11 +92,11 @@ final class Export {
     }
 
     /**
-     * Writes the whole backup and returns the number of keys.
+     * Writes the whole backup and returns its last line.
      *
      * @throws Problem of an operation that failed
      */
-    long write(Header header, int slots, boolean reportsConsistency) throws IOException {
+    End write(Header header, int slots, boolean reportsConsistency) throws IOException {
         out.write(format.header(header));
         try (Pipeline<Found> values = new Pipeline<>(most * SMALL_READS, this::write);
                 Pipeline<Page> pages = new Pipeline<>(PAGES_IN_FLIGHT, page -> read(page, values))) {
@@ -106,24 +106,14 @@ final class Export {
             }
             pages.finish();
             values.finish();
-            out.write(format.end(new End(written, missing, damaged, List.copyOf(gaps)),
-                    reportsConsistency ? source.isConsistent() : null));
+            End end = new End(written, missing, damaged, List.copyOf(gaps), !source.isConsistent());
+            out.write(format.end(end, reportsConsistency));
+            return end;
         } catch (Problem problem) {
             out.write(format.broken(new Broken(String.valueOf(problem.getMessage()))));
             out.flush();
             throw problem;
         }
-        return written;
-    }
-
-    /** Slots that may have had more keys, in corrupt disk blocks. */
-    Set<Integer> gaps() {
-        return gaps;
-    }
-
-    /** The number of keys omitted because too many copies are corrupt, or a chunk is unreadable. */
-    long missing() {
-        return missing;
     }
 
     private record Page(Slot slot, KeyPage keys) {}

@@ -166,7 +166,12 @@ public final class Import {
 
         /** The last line of the backup, if it says that the export left keys out. */
         public Optional<End> partial() {
-            return Optional.ofNullable(end).filter(last -> last.missing() > 0 || !last.gaps().isEmpty());
+            return Optional.ofNullable(end).filter(End::isPartial);
+        }
+
+        /** Whether the last line of the backup says that it is not consistent. */
+        public boolean isInconsistent() {
+            return end != null && end.isInconsistent();
         }
 
         /** Whether no key was reached. */

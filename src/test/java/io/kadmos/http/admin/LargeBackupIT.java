@@ -110,8 +110,9 @@ final class LargeBackupIT {
         Key chunk = Manifest.of(stored().body()).orElseThrow().upload().chunkKey(1);
         gateway.bean(Node.class)
                 .write(chunk, new Mutation(OpId.once(1), Conditions.NONE, new Mutation.Effect.Delete()), CALL).join();
-        backup = gateway.get("/cluster/export?partial").body().lines().toList();
-        assertThat(backup.getLast()).isEqualTo("{\"keys\":0,\"missing\":1,\"damaged\":[\"large\"]}");
+        backup = gateway.get("/cluster/export?partial&reportConsistency").body().lines().toList();
+        assertThat(backup.getLast())
+                .isEqualTo("{\"keys\":0,\"missing\":1,\"damaged\":[\"large\"],\"consistent\":false}");
         gateway.put("/kv/large", "small");
         assertThat(restore().body()).contains("\"imported\":0", "\"failed\":0", "\"missing\":1");
         assertThat(gateway.get("/kv/large").body()).isEqualTo("small");

@@ -39,7 +39,7 @@ final class BackupFormatTest {
     void linesReadAsTheyWereWritten() {
         Header header = new Header("c", "0123", TIME);
         assertThat(parse(format.header(header))).isEqualTo(header);
-        assertThat(parse(format.end(new End(7), null))).isEqualTo(new End(7));
+        assertThat(parse(format.end(new End(7), false))).isEqualTo(new End(7));
         assertThat(parse(format.broken(new Broken("why")))).isEqualTo(new Broken("why"));
     }
 
@@ -72,7 +72,7 @@ final class BackupFormatTest {
         assertThat(new String(format.entry(Key.of("k"), new Value(new Version(1, 2), encoded, null)), UTF_8)).isEqualTo(
                 "{\"key\":\"k\",\"contentType\":\"text/plain\",\"contentEncoding\":\"gzip\","
                         + "\"etag\":\"00000000000000010000000000000002\",\"value\":\"aGVsbG8=\"}\n");
-        assertThat(new String(format.end(new End(3), null), UTF_8)).isEqualTo("{\"keys\":3}\n");
+        assertThat(new String(format.end(new End(3), false), UTF_8)).isEqualTo("{\"keys\":3}\n");
     }
 
     @Test

@@ -53,7 +53,7 @@ final class ExportTest {
 
     @Test
     void writesEveryValueOfEveryPageOfEverySlotAndTheirNumber() throws IOException {
-        assertThat(new Export(new Shelf(), format, 4, out).write(HEADER, SLOTS, false))
+        assertThat(new Export(new Shelf(), format, 4, out).write(HEADER, SLOTS, false).keys())
                 .isEqualTo(SLOTS * KEYS_OF_A_SLOT);
         List<String> lines = lines();
         assertThat(lines.getFirst() + "\n").isEqualTo(new String(format.header(HEADER), UTF_8));
@@ -72,7 +72,7 @@ final class ExportTest {
                 return key.text().endsWith("-0") ? Optional.of(value(key)) : Optional.empty();
             }
         };
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false)).isEqualTo(SLOTS);
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false).keys()).isEqualTo(SLOTS);
     }
 
     @Test
@@ -87,11 +87,10 @@ final class ExportTest {
             }
         };
         Export export = new Export(shelf, format, 4, out);
-        assertThat(export.write(HEADER, SLOTS, false)).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
-        assertThat(export.missing()).isOne();
+        assertThat(export.write(HEADER, SLOTS, false).keys()).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
         assertThat(lines().getLast()).isEqualTo("{\"keys\":319,\"missing\":1,\"damaged\":[\"3-1\"]}");
         assertThat(format.parse(BackupFormat.read(new ByteArrayInputStream(lines().getLast().getBytes(UTF_8)))))
-                .isEqualTo(new End(319, 1, List.of("3-1"), List.of()));
+                .isEqualTo(new End(319, 1, List.of("3-1"), List.of(), false));
     }
 
     @Test
@@ -157,7 +156,7 @@ final class ExportTest {
             }
         };
 
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1, false)).isZero();
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1, false).keys()).isZero();
         assertThat(ahead.getMax()).isEqualTo(readsAhead);
     }
 
@@ -171,7 +170,8 @@ final class ExportTest {
             }
         };
 
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false).keys())
+                .isEqualTo(SLOTS * KEYS_OF_A_SLOT);
         assertThat(lines()).contains(new String(format.entry(large, valueOfLength(100_000)), UTF_8).strip());
         assertThat(shelf.gets).hasValue(SLOTS * KEYS_OF_A_SLOT + 1);
     }
@@ -187,7 +187,8 @@ final class ExportTest {
             }
         };
 
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS, false).keys())
+                .isEqualTo(SLOTS * KEYS_OF_A_SLOT);
         assertThat(shelf.gets).hasValue(0);
     }
 
@@ -214,7 +215,7 @@ final class ExportTest {
             }
         };
 
-        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1, true)).isEqualTo(KEYS_OF_A_SLOT);
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, 1, false).keys()).isEqualTo(KEYS_OF_A_SLOT);
         assertThat(lines()).containsSequence("{\"aborted\":\"lost\"}",
                 new String(format.entry(Key.of("0-0"), value(Key.of("0-0"))), UTF_8).strip())
                 .endsWith("{\"keys\":8,\"consistent\":false}");
@@ -251,6 +252,11 @@ final class ExportTest {
         public Optional<Value> get(Key key) {
             gets.incrementAndGet();
             return Optional.of(value(key));
+        }
+
+        @Override
+        public boolean isConsistent() {
+            return true;
         }
 
         @Override
