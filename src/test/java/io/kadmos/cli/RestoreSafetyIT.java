@@ -71,6 +71,32 @@ final class RestoreSafetyIT {
                 .containsExactlyInAnyOrder("a" + length, "b" + length);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"revocations", "policies"})
+    void theRouteRefusesABackupWhoseProtectionTheClusterLacks(String lacking) {
+        String quota = "policies: [{prefix: once/, write-once: true, quota: %dMB}]";
+        if (lacking.equals("policies")) {
+            assertThat(node.put("/cluster/policies", quota.formatted(1), ADMIN).statusCode()).isEqualTo(200);
+        } else {
+            run(node, "token", "revoke", "0".repeat(64)).succeeded();
+        }
+        node.put("/kv/a", "a", ADMIN);
+        String backup = node.get("/cluster/export", ADMIN).body();
+        if (lacking.equals("policies")) {
+            assertThat(node.put("/cluster/policies", quota.formatted(2), ADMIN).statusCode()).isEqualTo(200);
+        }
+        assertThat(node.send("POST", "/cluster/import", backup, ADMIN).statusCode()).isEqualTo(200);
+
+        try (RunningGateway fresh = start()) {
+            HttpResponse<String> refused = fresh.send("POST", "/cluster/import", backup, ADMIN);
+            assertThat(refused.statusCode()).isEqualTo(409);
+            assertThat(refused.body()).contains("backup has " + lacking, "kadmos restore", "?keysOnly");
+            assertThat(fresh.get("/kv/a", ADMIN).statusCode()).isEqualTo(404);
+
+            assertThat(fresh.send("POST", "/cluster/import?keysOnly", backup, ADMIN).body()).contains("\"imported\":1");
+        }
+    }
+
     @Test
     void aRepeatedRestoreAddsNothingToAHistory() {
         node.put("/cluster/policies", "policies: [{prefix: tofu/, history: {prefix: old/, keep: 1d}}]", ADMIN);

@@ -76,7 +76,7 @@ final class StoredAccessIT {
             assertThat(put(node, "k", tokens.get(1))).isEqualTo(401);
         }
         try (RunningGateway node = start("--kadmos.limits.max-value-bytes=1KB")) {
-            assertThat(node.send("POST", "/cluster/import", Files.readString(Path.of(backup)), TokenFile.ADMIN)
+            assertThat(node.send("POST", "/cluster/import?keysOnly", Files.readString(Path.of(backup)), TokenFile.ADMIN)
                     .statusCode()).isEqualTo(200);
             assertThat(run(node, ADMIN, "restore --dry-run " + backup).err()).contains("without --tokens");
             assertThat(run(node, ADMIN, "restore --yes " + backup).err()).contains("without --tokens",

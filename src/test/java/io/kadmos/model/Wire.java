@@ -39,7 +39,7 @@ record Wire(Exchange exchange, String run, String backup, String tokenSuffix) {
             case RENEW -> List.of("renew=" + exchange.lease);
             case RELEASE -> List.of("unlock=" + exchange.lease);
             case EXPORT -> List.of("prefix=" + request.key(), "partial", "reportConsistency");
-            case IMPORT -> List.of("existing=" + (request.keepsExisting() ? "keep" : "replace"));
+            case IMPORT -> List.of("existing=" + (request.keepsExisting() ? "keep" : "replace"), "keysOnly");
             default -> List.<String>of();
         });
         if (request.before() != null) {

@@ -117,7 +117,7 @@ final class ReleasedDataIT {
         try (AutoCloseable _ = node::kill) {
             node.start();
             node.awaitReady();
-            assertThat(node.post("/cluster/import", backup).statusCode()).isEqualTo(200);
+            assertThat(node.post("/cluster/import?keysOnly", backup).statusCode()).isEqualTo(200);
             assertThat(node.data().resolve("identity")).content().as("of a new cluster").contains("\nformat=5\n");
             Map<String, ObjectNode> imported = export(node);
             Map<String, ObjectNode> expected = entries(backup);

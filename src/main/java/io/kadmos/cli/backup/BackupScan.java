@@ -92,7 +92,7 @@ public final class BackupScan {
         } else if (line.has("kadmos") && preamble.size() < 2) {
             if (preamble.isEmpty() && line.has("access")) {
                 access = line.object("access");
-                line.put("access", new Json()); // an import ignores it, and every part would repeat it
+                line.put("access", new Json()); // the command restores it, so the parts must not have it
             }
             preamble.add(line);
         }

@@ -130,7 +130,7 @@ final class BackupController {
         BodyRules.refuseForms(request, BackupFormat.CONTENT_TYPE);
         BodyRules.requireLength(request);
         Rules rules = new Rules(RequestHeaders.idempotencyKey(request).orElseGet(this::newName),
-                existing(Query.of(request)));
+                existing(Query.of(request)), Query.of(request).flag(Parameter.KEYS_ONLY));
         RequestAudit.add(request, Map.of("outcome", "unknown")); // a failed import keeps the keys that it has written
         try {
             Tally tally = backups.importFrom(client(request, false), () -> open(request), rules,

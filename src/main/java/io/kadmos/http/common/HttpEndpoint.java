@@ -20,6 +20,7 @@ import static io.kadmos.http.common.Parameter.INITIAL;
 import static io.kadmos.http.common.Parameter.INITIAL_TTL;
 import static io.kadmos.http.common.Parameter.KEEP_ENCODED;
 import static io.kadmos.http.common.Parameter.KEY;
+import static io.kadmos.http.common.Parameter.KEYS_ONLY;
 import static io.kadmos.http.common.Parameter.LAST_EVENT_ID;
 import static io.kadmos.http.common.Parameter.LEASE;
 import static io.kadmos.http.common.Parameter.LIMIT;
@@ -123,7 +124,7 @@ public enum HttpEndpoint {
     /** A backup. */
     EXPORT("GET", "/cluster/export", accepts(PARTIAL, PREFIX, INCLUDE_CACHES, REPORT_CONSISTENCY)),
     /** A restore. */
-    IMPORT("POST", "/cluster/import", accepts(EXISTING)),
+    IMPORT("POST", "/cluster/import", accepts(EXISTING, KEYS_ONLY)),
     /** The removal of this node. */
     DRAIN("POST", "/cluster/drain", accepts(NODE)),
     /** A recovery that may lose data, or without "confirm" its plan. */

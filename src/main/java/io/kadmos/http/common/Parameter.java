@@ -37,6 +37,8 @@ public enum Parameter {
     LIMIT("limit"),
     /** {@code ?existing}. */
     EXISTING("existing"),
+    /** {@code ?keysOnly}. */
+    KEYS_ONLY("keysOnly"),
     /** {@code ?partial}. */
     PARTIAL("partial"),
     /** {@code ?confirm}. */

@@ -84,8 +84,9 @@ public final class Import {
      * How keys are written.
      *
      * @param name of this import: a key that is written again under the same name is written once
+     * @param isKeysOnly whether the cluster may lack the {@link Protections} of the backup
      */
-    public record Rules(String name, Existing existing) {}
+    public record Rules(String name, Existing existing, boolean isKeysOnly) {}
 
     /** What becomes of a key that exists. */
     public enum Existing {

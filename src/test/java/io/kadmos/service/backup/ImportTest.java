@@ -260,7 +260,8 @@ final class ImportTest {
         Import.Uploads none = (_, _, _, _) -> {
             throw new AssertionError("the backup has no large values");
         };
-        return new Import(new Import.Rules("name", Import.Existing.REPLACE), target, none, new RetryPolicy(waitLimit),
+        return new Import(new Import.Rules("name", Import.Existing.REPLACE, false), target, none,
+                new RetryPolicy(waitLimit),
                 4,
                 InstantSource.fixed(NOW));
     }
