@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,81 @@ final class BackupConsistencyTest {
             assertThat(refused.err()).contains("move the old file away");
         }
         assertThat(files()).singleElement().satisfies(only -> assertThat(only).hasContent(CONSISTENT));
+    }
+
+    @Test
+    void aFileWithOverTenTimesTheKeysIsKeptUntilALargerOneTakesItsPlace() {
+        Path file = directory.resolve("backup.ndjson");
+        Path kept = directory.resolve("backup-kept.ndjson");
+        backUp(withKeys(10), file).succeeded();
+        assertThat(backUp(withKeys(1), file).err()).isEmpty();
+        assertThat(files()).containsExactly(file);
+
+        for (int keys : List.of(200, 50, 300)) {
+            backUp(withKeys(keys), file).succeeded();
+            Invocation shrunk = backUp(withKeys(1), file);
+            assertThat(shrunk.json().text("kept")).isEqualTo(kept.toString());
+            assertThat(shrunk.err()).contains(kept.toString());
+            assertThat(kept).hasContent(withKeys(Math.max(keys, 200)));
+            assertThat(file).hasContent(withKeys(1));
+        }
+        assertThat(files()).containsExactlyInAnyOrder(file, kept);
+    }
+
+    @Test
+    void theBackupOfAPrefixKeepsAFullOneButNotOneOfItsOwn() {
+        Path file = directory.resolve("backup");
+        String ofPrefix = CONSISTENT.replaceFirst("}", ",\"prefix\":\"é\"}");
+        backUp(CONSISTENT, file).succeeded();
+
+        assertThat(backUp(ofPrefix, file, "--prefix=é").err()).contains("backup-kept", "outside the new prefix");
+        assertThat(backUp(ofPrefix, file, "--prefix=é").err()).isEmpty();
+        assertThat(directory.resolve("backup-kept")).hasContent(CONSISTENT);
+    }
+
+    @Test
+    void aFullBackupDoesNotYieldToALargerOneOfAPrefix() throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), CONSISTENT);
+        Files.writeString(directory.resolve("backup-kept"), withKeys(100).replaceFirst("}", ",\"prefix\":\"big/\"}"));
+
+        Invocation refused = backUp(CONSISTENT.replaceFirst("}", ",\"prefix\":\"é\"}"), file, "--prefix=é");
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains("full backup", "backup-kept");
+        assertThat(file).hasContent(CONSISTENT);
+    }
+
+    /** The second run scans the large file while the first one replaces it. */
+    @Test
+    void overlappingRunsKeepTheLargeBackup() throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), withKeys(200_000));
+        long size = Files.size(file);
+        node.prepare(CONSISTENT);
+        node.prepare(CONSISTENT);
+
+        Stream.of(0, 100).map(delay -> CompletableFuture.runAsync(() -> run("backup", file.toString()),
+                CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, Thread::startVirtualThread)))
+                .toList().forEach(CompletableFuture::join);
+
+        assertThat(directory.resolve("backup-kept")).hasSize(size);
+        assertThat(file).hasContent(CONSISTENT);
+    }
+
+    @Test
+    void aRotationKeepsOnlyTheLargestBackupWhileItHasOverTenTimesTheKeys() {
+        Path largest = fileOf(backUp(withKeys(200), directory));
+        backUp(withKeys(199), directory).succeeded();
+        for (int i = 0; i < 2; i++) {
+            Invocation shrunk = backUp(withKeys(1), directory, "--keep=1");
+            assertThat(shrunk.err()).contains(largest.toString(), "200 keys");
+            assertThat(files()).containsExactlyInAnyOrder(largest, fileOf(shrunk));
+        }
+        Path recovered = fileOf(backUp(withKeys(20), directory, "--keep=1"));
+        assertThat(files()).containsExactly(recovered);
+    }
+
+    private static String withKeys(int keys) {
+        return CliTest.HEADER + ExportServer.KEY.repeat(keys) + ExportServer.END.replace("1", Integer.toString(keys));
     }
 
     @Test

@@ -168,6 +168,11 @@ public final class BackupScan {
         return preamble.isEmpty() ? "" : preamble.getFirst().text("clusterId");
     }
 
+    /** The prefix that the header names; empty for a full backup, and for any backup of 0.13.0 or earlier. */
+    String prefix() {
+        return preamble.isEmpty() ? "" : preamble.getFirst().text("prefix");
+    }
+
     /** Whether the last line says that the backup is consistent; empty if it does not say, as before version 0.6.0. */
     Optional<Boolean> consistency() {
         return Optional.ofNullable(end).filter(line -> line.names("consistent")).map(line -> line.isTrue("consistent"));

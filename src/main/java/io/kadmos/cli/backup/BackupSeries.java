@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.kadmos.cli.backup.BackupFile.Contents;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
@@ -69,18 +71,34 @@ record BackupSeries(Path directory, String prefix) {
     }
 
     /**
-     * Deletes all but the newest backups. The given backup always stays.
+     * The result of a rotation.
+     *
+     * @param kept the file that was due, but has far more keys than the newest backup
+     */
+    record Pruned(List<Path> deleted, Optional<Path> kept) {}
+
+    /**
+     * Deletes all but the newest backups. The given backup always stays, and so does the best one that exceeds it.
      *
      * @param isDurable false if a power failure may still undo the rename of the given backup, so that it cannot
      *        replace the previous one
      */
-    List<Path> prune(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
-        List<Path> deleted = surplus(newest, backup, keep, isDurable, terminal);
+    Pruned prune(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
+        List<Path> deleted = new ArrayList<>(surplus(newest, backup, keep, isDurable, terminal));
         try {
+            List<Contents> due = new ArrayList<>();
+            for (Path file : deleted) {
+                new BackupFile(file).contents().ifPresent(due::add);
+            }
+            Optional<Contents> kept = due.stream().filter(old -> old.exceeds(backup, "")).max(Contents.BY_VALUE);
+            kept.ifPresent(old -> {
+                deleted.remove(old.file());
+                terminal.warn(old.keptAs(old.file(), backup));
+            });
             for (Path file : deleted) {
                 Files.delete(file);
             }
-            return deleted;
+            return new Pruned(deleted, kept.map(Contents::file));
         } catch (IOException e) {
             throw Failure.cannot("delete older backups after writing " + newest, e);
         }

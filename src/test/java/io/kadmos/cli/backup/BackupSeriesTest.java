@@ -58,7 +58,7 @@ final class BackupSeriesTest {
             backup.skipTo(2);
             return new BackupSeries(directory, "").prune(newest, backup, 1, false, new Terminal(
                     InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream(),
-                    Map.of(), false));
+                    Map.of(), false)).deleted();
         }
     }
 }
