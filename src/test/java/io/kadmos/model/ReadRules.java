@@ -108,6 +108,10 @@ record ReadRules(Exchange exchange) {
     private void checkListing(String prefix, Set<String> listed, Predicate<String> isInScope) {
         listed.forEach(key -> require(mayRead(key) && exchange.valuesOf(key).findAny().isPresent(),
                 "a listing has only keys that exist and may be read", key + " in " + exchange));
+        require(exchange.request.kind() == Kind.PROPFIND || mayRead(prefix) || exchange.tokens.stream()
+                .flatMap(file -> file.others().stream())
+                .anyMatch(each -> each.prefix().startsWith(prefix) && mayRead(each.prefix())),
+                "a range without a readable key is refused", exchange);
         String before = exchange.request.before();
         Predicate<String> isBelowBound = key -> before == null || key.compareTo(before) < 0;
         require(listed.stream().allMatch(isBelowBound), "a listing ends before its bound", exchange);

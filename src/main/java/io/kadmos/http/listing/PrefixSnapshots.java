@@ -43,7 +43,7 @@ public record PrefixSnapshots(KeyValueService service, LongPolls waits) {
         Conditions conditions = EntityTags.conditions(exchange.request());
         AtomicReference<Version> latest = new AtomicReference<>();
         Supplier<@Nullable Reserved<RangePage>> takeIfChanged = () -> {
-            Reserved<RangePage> page = service.snapshot(exchange.requester(), prefix, query.range(), query.detail());
+            Reserved<RangePage> page = service.snapshot(exchange.requester(), query.range(), query.detail());
             Version tag = tag(page.get());
             latest.set(tag);
             if (conditions.hold(Optional.of(tag))) {

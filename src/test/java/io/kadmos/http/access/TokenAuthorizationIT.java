@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
+import io.kadmos.http.TokenFile;
 
 final class TokenAuthorizationIT {
 
@@ -116,14 +118,32 @@ final class TokenAuthorizationIT {
     }
 
     @Test
+    void refusesAListingOfWhichATokenMayReadNothing() {
+        TokenFile tokens = TokenFile.create();
+        try (RunningGateway own = RunningGateway.start("--kadmos.http.auth.mode=token",
+                "--kadmos.http.auth.tokens-file=" + tokens.path())) {
+            for (String type : new String[]{"Accept: application/json", "Accept: application/x-ndjson"}) {
+                assertThat(Stream.of("prefix=flags/", "prefix=flags/&delimiter=/", "prefix=flags/&values", "before=a",
+                        "after=s").map(query -> own.get("/kv/?" + query, TokenFile.READER, type).statusCode()))
+                        .containsOnly(403);
+                assertThat(Stream.of("", "prefix=read", "after=readers/z", "delimiter=/&after=readers/",
+                        "prefix=readers/&after=s")
+                        .map(query -> own.get("/kv/?" + query, TokenFile.READER, type).statusCode())).containsOnly(200);
+            }
+        } finally {
+            tokens.delete();
+        }
+    }
+
+    @Test
     void listsWhatATokenMayRead() {
         Stream.of("/kv/carts/7", "/kv/cartography", "/kv/log/7").forEach(path -> gateway.put(path, "x", OPS));
         assertThat(gateway.get("/kv/").statusCode()).isEqualTo(401);
         assertThat(gateway.get("/kv/", OPS).body()).contains("carts/7", "cartography", "log/7");
         assertThat(gateway.get("/kv/", SHOP).body()).contains("carts/7").doesNotContain("cartography", "log/7");
         assertThat(gateway.get("/kv/?prefix=cart&delimiter=a", SHOP).body()).doesNotContain("cartogra");
-        assertThat(gateway.get("/kv/?prefix=log/", SHOP).body()).isEqualTo("{\"keys\":[],\"prefixes\":[]}");
-        assertThat(gateway.get("/kv/", WRITER, "Accept: application/x-ndjson").body()).isEmpty();
+        assertThat(gateway.get("/kv/?prefix=log/", SHOP).statusCode()).isEqualTo(403);
+        assertThat(gateway.get("/kv/", WRITER, "Accept: application/x-ndjson").statusCode()).isEqualTo(403);
     }
 
     @ParameterizedTest
