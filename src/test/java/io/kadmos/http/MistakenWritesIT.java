@@ -93,6 +93,15 @@ final class MistakenWritesIT {
         assertThat(node.get(path).body()).isEqualTo("later");
     }
 
+    @ParameterizedTest
+    @CsvSource({"application/x-www-form-urlencoded, 400", "text/plain;charset=UTF-8, 400", "application/json, 200"})
+    void anEmptyBodyForcesAnUnlockOnlyWithoutTheTypeOfAForm(String type, int status) {
+        node.send("LOCK", "/kv/held", "holder");
+
+        assertThat(node.send("UNLOCK", "/kv/held", "", "Content-Type: " + type).statusCode()).isEqualTo(status);
+        assertThat(node.get("/kv/held").statusCode()).isEqualTo(status == 200 ? 404 : 200);
+    }
+
     /** The audit log takes each result as soon as its operation ends. */
     @Test
     void logsAnotherValueInABatchAsNotApplied() {

@@ -50,14 +50,19 @@ public final class BodyRules {
      * @throws Problem if the request has such a type, and the header Origin or Sec-Fetch-Site
      */
     public static void refuseForms(HttpServletRequest request, String wanted) {
-        if (request.getHeader("Origin") == null && request.getHeader("Sec-Fetch-Site") == null) {
-            return;
-        }
-        String type = request.getContentType();
-        String essence = type == null ? "" : ContentTypes.essence(type);
-        if (OF_FORMS.contains(essence)) {
+        if ((request.getHeader("Origin") != null || request.getHeader("Sec-Fetch-Site") != null) && isForm(request)) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "a request from a browser must have \"Content-Type: "
-                    + wanted + "\", because a form on any web page can send " + essence);
+                    + wanted + "\", because a form on any web page can send " + essence(request));
         }
+    }
+
+    /** Whether a request has a content type of forms, which is also what curl and fetch give a text by default. */
+    public static boolean isForm(HttpServletRequest request) {
+        return OF_FORMS.contains(essence(request));
+    }
+
+    private static String essence(HttpServletRequest request) {
+        String type = request.getContentType();
+        return type == null ? "" : ContentTypes.essence(type);
     }
 }

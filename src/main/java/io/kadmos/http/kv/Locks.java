@@ -124,6 +124,10 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
         Conditions conditions = RequestHeaders.conditionsOfMutation(request);
         BodyRules.requireLength(request);
         try (Reserved<Bytes> claim = bodies.read(request)) {
+            if (claim.get().length() == 0 && BodyRules.isForm(request)) {
+                throw new Problem(Kind.BAD_REQUEST, "the body of this UNLOCK is empty, as with an unset variable; it"
+                        + " must identify the holder. To force the unlock, send no body and no Content-Type");
+            }
             WriteOptions options = new WriteOptions(conditions, claim.get().length() == 0
                     ? RequestHeaders.idempotencyKey(request)
                     : RequestHeaders.wellFormedIdempotencyKey(request), null);
