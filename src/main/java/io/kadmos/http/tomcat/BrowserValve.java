@@ -11,6 +11,7 @@ import org.apache.coyote.AbstractProtocol;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.access.BrowserRules;
+import io.kadmos.http.access.LocalClients;
 import io.kadmos.http.access.Sender;
 import io.kadmos.http.common.Routes;
 import io.kadmos.http.problem.ProblemWriter;
@@ -73,7 +74,7 @@ final class BrowserValve extends ValveBase {
 
     /**
      * Keeps other machines, and their web pages, from a node whose operator has chosen no authentication mode. Both the
-     * connection and the client that a trusted proxy reports must be on loopback. Probes are exempt.
+     * connection and any client that a proxy reports must be on loopback. Probes are exempt.
      *
      * @throws Problem if the request is not allowed
      */
@@ -81,7 +82,7 @@ final class BrowserValve extends ValveBase {
         if (!rules.servesLoopbackOnly() || HEALTH.matcher(request.getRequestURI()).matches()) {
             return;
         }
-        if (!isLoopback(request.getPeerAddr()) || !isLoopback(request.getRemoteAddr())) {
+        if (!LocalClients.isLocal(request.getPeerAddr(), request)) {
             throw new Problem(Kind.FORBIDDEN, "this node serves only clients on loopback until its operator chooses"
                     + " tokens (kadmos.http.auth.mode=token), client certificates (server.ssl.client-auth=need), or"
                     + " full access for anyone (kadmos.http.auth.mode=none, or KADMOS_HTTP_AUTH_MODE=none)");
@@ -91,17 +92,9 @@ final class BrowserValve extends ValveBase {
         }
     }
 
-    private static boolean isLoopback(String address) {
-        try {
-            return InetAddress.ofLiteral(address).isLoopbackAddress();
-        } catch (IllegalArgumentException _) { // a proxy may report any text
-            return false;
-        }
-    }
-
     private static Problem foreignHost() {
         return new Problem(Kind.FORBIDDEN, "the Host header names a host that this node does not accept; add the name"
-                + " to kadmos.http.allowed-hosts, or make the proxy send \"Host: localhost\"");
+                + " to kadmos.http.allowed-hosts");
     }
 
     boolean allowsHostWithoutToken(Request request) {

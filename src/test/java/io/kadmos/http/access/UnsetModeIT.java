@@ -9,10 +9,13 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,9 +51,29 @@ final class UnsetModeIT {
     }
 
     @Test
+    void servesWhatAnUntrustedProxyForwardsOnlyForClientsOnLoopback() {
+        try (RunningGateway plain = RunningGateway.start("--kadmos.http.auth.mode=auto")) {
+            assertThat(List.of("X-Forwarded-For: 192.0.2.1", "X-Forwarded-For: 127.0.0.1, 192.0.2.1",
+                    "X-Forwarded-For: 192.0.2.1, 127.0.0.1", "X-Real-IP: 2001:db8::1", "Forwarded: for=_hidden",
+                    "Forwarded: proto=http;For=\"[2001:db8::1]:4711\"", "Forwarded: for=127.0.0.1, for=192.0.2.1"))
+                    .allSatisfy(header -> assertThat(plain.get("/kv/", header).statusCode()).isEqualTo(403));
+            assertThat(List.of("X-Forwarded-For: 127.0.0.1, ::1", "X-Forwarded-For: 127.0.0.1:4711",
+                    "X-Real-IP: ::ffff:127.0.0.1", "Forwarded: for=\"[::1]:4711\";by=192.0.2.1;host=localhost"))
+                    .allSatisfy(header -> assertThat(plain.get("/kv/", header).statusCode()).isEqualTo(200));
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void refusesTheSidecarOfIstio() throws IOException {
+        assertThat(send(InetAddress.ofLiteral("127.0.0.6"), CLIENTS, "GET /kv/password", "Host: localhost"))
+                .startsWith("HTTP/1.1 403");
+    }
+
+    @Test
     void refusesAForeignHostNameOnLoopback() throws IOException {
         assertThat(send(LOOPBACK, CLIENTS, "GET /kv/password", "Host: rebound.test")).startsWith("HTTP/1.1 403")
-                .contains("kadmos.http.allowed-hosts");
+                .contains("kadmos.http.allowed-hosts").doesNotContain("localhost");
     }
 
     @Test
