@@ -1,7 +1,8 @@
 # Builds the node image from a fresh clone; requires only Docker:
 #
 #   docker build -t kadmos .
-#   docker run --rm -p 127.0.0.1:8080:8080 -e KADMOS_HTTP_AUTH_MODE=none -v kadmos:/data kadmos
+#   docker run --rm -p 127.0.0.1:8080:8080 -v kadmos:/data \
+#     -e KADMOS_HTTP_AUTH_MODE=none -e KADMOS_HTTP_ALLOWEDHOSTS=localhost kadmos
 #
 # Uses only syntax that both BuildKit and the classic builder accept. The base images are those of Ubuntu 24.04, because
 # the tar of 26.04 fails under Rosetta and older versions of QEMU.

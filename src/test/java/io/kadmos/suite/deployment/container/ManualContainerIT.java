@@ -34,6 +34,7 @@ final class ManualContainerIT {
 
         try (var node = new GenericContainer<>(image).withExposedPorts(8080, 9080)
                 .withEnv("KADMOS_HTTP_AUTH_MODE", "none")
+                .withEnv("KADMOS_HTTP_ALLOWEDHOSTS", "localhost")
                 .withEnv("KADMOS_STORAGE_HIGHWATERMARK", "100%")
                 .waitingFor(Wait.forHttp("/actuator/health/readiness").forPort(9080))) {
             node.start();
