@@ -213,7 +213,8 @@ headlessService:
 # The chart refuses an Ingress, an HTTPRoute, a LoadBalancer or a NodePort that would publish the API unprotected.
 expose:
   # Allow an Ingress without ingress.tlsSecret, and a LoadBalancer or NodePort without tls.enabled, as when TLS ends
-  # at a cloud's load balancer. The TLS of an HTTPRoute is configured in its Gateway.
+  # at a cloud's load balancer. Also lets an Ingress of Traefik or GKE serve clear text beside HTTPS.
+  # The TLS of an HTTPRoute is configured in its Gateway.
   withoutTls: false
   # Allow all four with auth.enabled=false. A LoadBalancer or NodePort with tls.clientAuth=need does not need this.
   withoutTokens: false

@@ -4,6 +4,10 @@
 {{- $annotations := merge (dict) (default dict .Values.ingress.annotations) }}
 {{- /* The default of nginx repeats a PUT or DELETE that may have been applied. */}}
 {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/proxy-next-upstream" "off" "nginx.org/proxy-next-upstream" "off") }}
+{{- if not (.Values.expose).withoutTls }}
+{{- /* Traefik and GKE would also serve the route in clear text. */}}
+{{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/router.tls" "true" "kubernetes.io/ingress.allow-http" "false") }}
+{{- end }}
 {{- if (.Values.tls).enabled }}
 {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
 {{- end }}

@@ -199,6 +199,17 @@ final class ChartAccessTest {
     }
 
     @Test
+    void anIngressServesClearTextOnlyIfAValueAllowsIt() throws IOException {
+        String values = "ingress.enabled=true ingress.tlsSecret=a";
+        Map<String, String> onlyTls = Map.of("traefik.ingress.kubernetes.io/router.tls", "true",
+                "kubernetes.io/ingress.allow-http", "false");
+        assertThat(render(values).one(V1Ingress.class, "kadmos").getMetadata().getAnnotations())
+                .containsAllEntriesOf(onlyTls);
+        assertThat(render(values + " expose.withoutTls=true").one(V1Ingress.class, "kadmos").getMetadata()
+                .getAnnotations().keySet()).doesNotContainAnyElementsOf(onlyTls.keySet());
+    }
+
+    @Test
     void aLoadBalancerWithClientCertificatesNeedsNoTokensAndIsProbedWithTcp() throws IOException {
         assertThat(render("service.type=LoadBalancer tls.enabled=true tls.existingSecret=a tls.clientAuth=need"
                 + " auth.enabled=false").one(V1Service.class, "kadmos").getMetadata().getAnnotations())
