@@ -3,6 +3,7 @@ package io.kadmos.access;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,7 +43,12 @@ public final class AuditLog implements AutoCloseable {
 
     /** Which requests are recorded. */
     public enum Level {
-        OFF, WRITES, ALL
+        OFF, WRITES, ALL;
+
+        /** The number that nodes exchange. A higher level records more. */
+        public int rank() {
+            return List.of(values()).indexOf(this);
+        }
     }
 
     public AuditLog(Level level, String node, Consumer<String> output) {

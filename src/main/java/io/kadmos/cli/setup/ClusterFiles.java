@@ -9,10 +9,13 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +140,7 @@ public record ClusterFiles(Path directory, NodeLayout layout, Map<String, String
                   http:
                     auth:
                       mode: token
-                      tokens-file: "%5$s/tokens.yaml"
+                      tokens-file: "%5$s/tokens.yaml"%8$s
 
                 server.ssl.bundle: web
                 spring.ssl.bundle:
@@ -149,7 +152,27 @@ public record ClusterFiles(Path directory, NodeLayout layout, Map<String, String
                 """.formatted(host, read(directory.resolve(SECRET)), String.join(",", initialMembers),
                 initialMembers.isEmpty() ? seedsWith(host) : read(directory.resolve(SEEDS)),
                 escaped(layout.configDirectory()), escaped(layout.dataDirectory()),
-                zone == null ? "" : "\n    zone: \"" + escaped(zone) + "\""));
+                zone == null ? "" : "\n    zone: \"" + escaped(zone) + "\"",
+                (initialMembers.isEmpty() ? auditLevel() : Optional.<String>empty())
+                        .map(level -> "\n  audit:\n    level: " + level).orElse("")));
+    }
+
+    /** The highest audit level in the settings of the nodes, unless none has an audit log. */
+    Optional<String> auditLevel() throws IOException {
+        Set<String> levels = new HashSet<>();
+        for (String host : hosts()) {
+            levels.add(String.valueOf(settingsOf(host).get("kadmos.audit.level")).toLowerCase(Locale.ROOT));
+        }
+        return Stream.of("all", "writes").filter(levels::contains).findFirst();
+    }
+
+    /** The nodes that have a directory. */
+    private List<String> hosts() throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> Files.isRegularFile(entry.resolve(SETTINGS)))
+                    .map(entry -> entry.getFileName().toString())
+                    .filter(name -> !name.startsWith(".") && !name.contains(".replaced-")).toList();
+        }
     }
 
     /** The node that is the only seed, because the cluster began with it alone. */
@@ -168,14 +191,9 @@ public record ClusterFiles(Path directory, NodeLayout layout, Map<String, String
         if (first == null) {
             return seeds;
         }
-        try (Stream<Path> entries = Files.list(directory)) {
-            Stream<String> nodes = entries.filter(entry -> Files.isRegularFile(entry.resolve(SETTINGS)))
-                    .map(entry -> entry.getFileName().toString())
-                    .filter(name -> !name.startsWith(".") && !name.contains(".replaced-"));
-            return Stream.concat(Stream.of(seeds), Stream.concat(nodes, Stream.of(host))
-                    .filter(name -> !name.equals(first)).distinct().sorted().limit(MAX_FURTHER_SEEDS)
-                    .map(name -> name + ":7400")).collect(Collectors.joining(","));
-        }
+        return Stream.concat(Stream.of(seeds), Stream.concat(hosts().stream(), Stream.of(host))
+                .filter(name -> !name.equals(first)).distinct().sorted().limit(MAX_FURTHER_SEEDS)
+                .map(name -> name + ":7400")).collect(Collectors.joining(","));
     }
 
     /** For double quotes in YAML. A value from a node's former settings can have any character. */

@@ -190,7 +190,9 @@ public final class InitCommand implements CliAction {
             }
         }
         terminal.print("Add the current tokens.yaml of a running node, its policies file if it has one, and any"
-                + " settings that you have changed there.");
+                + " settings that you have changed there. " + files.auditLevel()
+                        .map(level -> "The audit level is " + level + ", as in the other nodes' files.")
+                        .orElse("The files have no audit level; if the cluster has one, set kadmos.audit.level."));
         String first = files.onlySeed().orElse(null);
         if (adds && first != null) {
             terminal.print(first + " is its own only seed, so with an empty disk it would bootstrap a second cluster."

@@ -22,6 +22,19 @@ public record Safeguards(int bits) {
     /** The disk requires {@link #POLICIES}. */
     public static final Safeguards NEEDS_POLICIES = new Safeguards(0x10);
 
+    private static final int AUDIT_SHIFT = 5;
+    private static final int AUDIT_MASK = 0x03;
+
+    /** The settings have the audit level with this rank, from 0 for none to 2 for all requests. */
+    public static Safeguards auditing(int rank) {
+        return new Safeguards((rank + 1) << AUDIT_SHIFT);
+    }
+
+    /** The rank of the audit level; empty for a node of 0.13.0, which sends none. */
+    public Optional<Integer> auditRank() {
+        return Optional.of((bits >> AUDIT_SHIFT & AUDIT_MASK) - 1).filter(rank -> rank >= 0);
+    }
+
     /** The union of both. */
     public Safeguards with(Safeguards other) {
         return new Safeguards(bits | other.bits);

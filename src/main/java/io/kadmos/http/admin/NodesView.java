@@ -16,17 +16,21 @@ import io.kadmos.dht.record.StorageReport;
 /** The JSON of {@code GET /cluster/nodes}. */
 public record NodesView(List<Node> nodes) {
 
+    private static final List<String> AUDIT_LEVELS = List.of("off", "writes", "all");
+
     /**
      * A node.
      *
      * @param rttMillis the round-trip time; null for the node itself and before the first measurement
      * @param storage null if the node is silent
      * @param accessFault null if nothing is wrong with the node's access settings, or they are unknown
+     * @param auditLevel null if it is unknown
      */
     public record Node(String name, String id, String disk, String address, String state, @Nullable Double rttMillis,
             Instant lastSeen,
             int slots, String version, @JsonProperty("self") boolean isSelf, @Nullable Storage storage,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String accessFault) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String accessFault,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String auditLevel) {}
 
     /** The disk space of a node, and the faults of its storage. */
     public record Storage(long usedBytes, long reclaimableBytes, long freeBytes,
@@ -46,7 +50,8 @@ public record NodesView(List<Node> nodes) {
                 peer.disk().hex(), peer.endpoint().toString(), ClusterView.word(peer.state()),
                 peer.roundTrip().map(NodesView::millis).orElse(null), peer.lastSeen(), peer.slots(), peer.release(),
                 peer.isSelf(), peer.storage().map(Storage::of).orElse(null),
-                peer.state() == NodeState.GONE ? null : fault(peer.safeguards(), hasTokens)))
+                peer.state() == NodeState.GONE ? null : fault(peer.safeguards(), hasTokens),
+                peer.safeguards().auditRank().map(AUDIT_LEVELS::get).orElse(null)))
                 .toList());
     }
 

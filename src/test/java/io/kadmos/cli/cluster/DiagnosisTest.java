@@ -71,6 +71,16 @@ final class DiagnosisTest {
     }
 
     @Test
+    void namesEachNodeWithALowerAuditLevelUnlessItsLevelIsUnknown() {
+        Diagnosis diagnosis = of("\"active\": 8", "a active", "b active", "c active");
+        diagnosis.state().nodes().get(0).put("auditLevel", "writes");
+        diagnosis.state().nodes().get(1).put("auditLevel", "off");
+
+        assertThat(diagnosis.warnings()).filteredOn(warning -> warning.contains("audit")).singleElement().asString()
+                .startsWith("b has the audit level off").endsWith("kadmos.audit.level=writes.");
+    }
+
+    @Test
     void advisesWaitingWhileAllNodesRun() {
         assertThat(of(TOO_FEW, "a active", "b active", "c active").problems()).singleElement().asString()
                 .contains("All nodes are running").doesNotContain("Start", "recover");

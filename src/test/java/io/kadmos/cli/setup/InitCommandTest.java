@@ -66,6 +66,19 @@ final class InitCommandTest {
     }
 
     @Test
+    void aFurtherNodeGetsTheHighestAuditLevelOfTheOthers() throws IOException {
+        Path cluster = directory.resolve("cluster");
+        assertThat(run(cluster, "a b")).isZero();
+        Files.writeString(cluster.resolve("a/application.yml"), "kadmos.audit.level: off");
+        Files.writeString(cluster.resolve("b/application.yml"), "kadmos: {audit: {level: WRITES}}");
+
+        assertThat(run(cluster, "--add c")).isZero();
+
+        assertThat(SettingsFile.read(cluster.resolve("c/application.yml")).get("kadmos.audit.level"))
+                .isEqualTo("writes");
+    }
+
+    @Test
     void keepsTheSeedsOfAClusterThatBeganWithSeveralNodes() {
         Path cluster = directory.resolve("cluster");
         assertThat(run(cluster, "a b")).isZero();

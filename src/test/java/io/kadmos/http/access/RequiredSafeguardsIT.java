@@ -66,6 +66,15 @@ final class RequiredSafeguardsIT {
     }
 
     @Test
+    void aNodeThatJoinsWithoutAnAuditLogIsNamedByTheStatus() {
+        RunningGateway first = ready(start("first", OPEN, "--kadmos.audit.level=writes"));
+
+        ready(start("second", OPEN));
+
+        awaitStatus(first, "Warning: second has the audit level off");
+    }
+
+    @Test
     void aNodeThatJoinsWithoutThePoliciesFileServesNoKeysUntilItHasHadOne() throws IOException {
         String policies = "--kadmos.policies.file=" + Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: releases/, write-once: true}]");
