@@ -18,7 +18,7 @@ import io.kadmos.config.settings.SettingWarnings;
 
 /**
  * Finds unknown setting names, which Spring would ignore silently. An unknown argument aborts startup, and so does an
- * unknown name that begins with {@code kadmos}, is a near miss of a real setting or looks like a security setting.
+ * unknown property that begins with {@code kadmos}, is a near miss of a real setting or looks like a security setting.
  * Other names get a warning, because placeholders and other programs use names of their own.
  */
 final class UnknownSettings {
@@ -29,6 +29,11 @@ final class UnknownSettings {
     /** An operator who sets a name in these groups relies on a protection that the node would not have. */
     private static final Pattern SECURITY = Pattern
             .compile("((management[._])?server[._]ssl|spring[._](ssl|security))[._].*", Pattern.CASE_INSENSITIVE);
+    /** The beginnings of the words with which an operator would try to protect a node, or to say where its data is. */
+    private static final Pattern ACCESS_OR_DATA = Pattern.compile("(?i)[._](auth(?!or(_|$))|token|jwt|oidc|oauth|m?tls"
+            + "|ssl|https|cert|ca(_|$)|key|secret|pass|credential|admin|acl|access|allow|cors|origin|bind|listen"
+            + "|(in)?secur|encrypt|audit|polic|quota|read_?only|data|db(_|$)|stor|disk|volume|persist|backup|cluster"
+            + "|replic|seed|peer|join)");
     /** A property source that Spring itself fills with information about the application. */
     private static final String APPLICATION_INFO = "applicationInfo";
     /** The variables of the command line client and of the Compose file, which may share the node's environment. */
@@ -85,13 +90,16 @@ final class UnknownSettings {
                                 || SECURITY.matcher(each).matches()));
     }
 
-    /** The environment is shared with other programs, so only a KADMOS_* variable can abort startup. */
+    /** The environment is shared with other programs, and install scripts set variables such as KADMOS_HOME. */
     private void variables(EnumerablePropertySource<?> source) {
         Stream.of(source.getPropertyNames()).filter(SettingNames::claims).filter(each -> !OF_CLIENT.contains(each))
                 .filter(each -> !isServiceLink(each, source))
                 .filter(each -> each.indexOf('.') < 0 ? !names.knowsVariable(each) : !names.knows(each)).sorted()
-                .forEach(each -> report("unknown environment variable " + each, names.variableMeantBy(each),
-                        isOfKadmos(each)));
+                .forEach(each -> {
+                    Optional<String> meant = names.variableMeantBy(each);
+                    report("unknown environment variable " + each, meant,
+                            isOfKadmos(each) && (meant.isPresent() || ACCESS_OR_DATA.matcher(each).find()));
+                });
     }
 
     private void report(String problem, Optional<String> meant, boolean isRefused) {

@@ -32,6 +32,8 @@ final class SettingsCheckTest {
             "KADMOS_AUTH_MODE | unknown environment variable KADMOS_AUTH_MODE; did you mean KADMOS_HTTP_AUTH_MODE?",
             "KADMOS_DATA_DIR  | unknown environment variable KADMOS_DATA_DIR; did you mean KADMOS_NODE_DATADIR?",
             "KADMOS_CLUSTER_SIZE | unknown environment variable KADMOS_CLUSTER_SIZE",
+            "KADMOS_TLS  | unknown environment variable KADMOS_TLS",
+            "KADMOS_DATA | unknown environment variable KADMOS_DATA",
             "kadmos.node.nmae | unknown environment variable kadmos.node.nmae"})
     void refusesVariablesThatAreNoSettings(String variable, String line) {
         assertThatThrownBy(() -> check(environment(Map.of(variable, "x"), Map.of(), Map.of())))
@@ -44,7 +46,7 @@ final class SettingsCheckTest {
             "KADMOS_SERVICE_PORT_HTTP, 8080", "KADMOS_HEADLESS_PORT_7400_UDP_ADDR, 10.0.0.1",
             "KADMOS_PORT_8080_TCP, tcp://10.0.0.1:8080", "SERVER_SOFTWARE, apache", "SPRING_PROFILES_ACTIVE, dev",
             "OTHER_KADMOS_VARIABLE, x", "KADMOS_HOST, 0.0.0.0", "KADMOS_ALLOW_FULL_DISKS, true", "KADMOS_URL, a",
-            "KADMOS_TOKEN_FILE, a",
+            "KADMOS_TOKEN_FILE, a", "KADMOS_VERSION, 1", "KADMOS_JAR, a", "KADMOS_HOME, a", "KADMOS_INSTALL_DIR, a",
             "KADMOS_PEER_ADVERTISEDHOST, ''", "KADMOS_NAME, /web/kadmos", "KADMOS_ENV_LANG, C",
             "KADMOS_HTTP_AUTH_SERVICE_HOST, 10.0.0.1", "KADMOS_2_PORT_53_UDP_PROTO, udp", "SERVER_PROT, 1"})
     void takesVariablesThatAreSettingsOrAddressesOfServicesOrOfOtherPrograms(String variable, String value) {
