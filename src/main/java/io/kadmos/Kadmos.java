@@ -48,7 +48,7 @@ public class Kadmos {
             }
             case CommandLine.Dev(List<String> options) -> {
                 prepareJvm();
-                DevCommand.run(options, port -> DevNode.start(Kadmos.class, port));
+                DevCommand.run(options, settings -> DevNode.start(Kadmos.class, settings));
             }
             case CommandLine.Print(String text) -> System.out.print(text);
             case CommandLine.Refuse(String line) -> {

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.kadmos.cli.common.Arguments;
 import io.kadmos.cli.common.Failure;
@@ -23,16 +24,21 @@ import io.kadmos.client.internal.Nodes;
 public final class DevCommand {
 
     private static final String HELP = """
-            Usage: kadmos dev [--port PORT] [-- COMMAND...]
+            Usage: kadmos dev [--port PORT] [--SETTING=VALUE...] [-- COMMAND...]
             Start one empty node for tests: in memory, on loopback, and without authentication.
               COMMAND...    A program to run with the node's URL in KADMOS_URL. Its exit code is returned.
                             Without it, the URL is printed, and the node runs until it is interrupted.
               --port PORT   The HTTP port. Default: a free one.
+              --SETTING     One below kadmos.http, kadmos.limits, kadmos.policies, kadmos.audit or logging.level.
 
-            Example:
+            Examples:
               kadmos dev -- mvn test
+              kadmos dev --port 8080 --kadmos.http.allowed-origins=http://localhost:5173
             """;
     private static final Pattern PORT_OPTION = Pattern.compile("--port[= ]([0-9]{1,5})");
+    /** The other settings could make the node keep files, or let other machines reach it. */
+    private static final Pattern SETTING = Pattern
+            .compile("(?s)--(kadmos\\.(http|limits|policies|audit)|logging\\.level)\\.[^=]+=.*");
     private static final int MAX_PORT = 65_535;
     private static final Set<String> CREDENTIALS = Set.of("KADMOS_TOKEN", "KADMOS_TOKEN_FILE", "KADMOS_CA_FILE",
             "KADMOS_CERT_FILE", "KADMOS_KEY_FILE");
@@ -49,9 +55,9 @@ public final class DevCommand {
     /**
      * Runs the command, and exits.
      *
-     * @param node starts a node on a port, which is 0 for any, and returns its URL; empty after it has logged a failure
+     * @param node starts a node with further arguments, and returns its URL; empty after it has logged a failure
      */
-    public static void run(List<String> arguments, IntFunction<Optional<String>> node) {
+    public static void run(List<String> arguments, Function<List<String>, Optional<String>> node) {
         DevCommand command = new DevCommand();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             command.signalled.complete(true);
@@ -71,7 +77,7 @@ public final class DevCommand {
         }
     }
 
-    private int execute(List<String> arguments, IntFunction<Optional<String>> node) {
+    private int execute(List<String> arguments, Function<List<String>, Optional<String>> node) {
         List<String> options = arguments.stream().takeWhile(each -> !each.equals("--")).toList();
         List<String> program = arguments.stream().skip(options.size() + 1L).toList();
         if (options.equals(List.of("--help")) || options.equals(List.of("-h"))) {
@@ -83,8 +89,10 @@ public final class DevCommand {
             throw Failure.usage("COMMAND must follow the argument --");
         }
         Arguments.requireDecoded(arguments);
-        String url = node.apply(options.isEmpty() ? 0 : port(String.join(" ", options)))
-                .orElseThrow(() -> new Failure("the node has not started; if --port is in use, omit that option"));
+        List<String> others = options.stream().filter(SETTING.asMatchPredicate().negate()).toList();
+        String port = "--server.port=" + (others.isEmpty() ? 0 : port(String.join(" ", others)));
+        String url = node.apply(Stream.concat(Stream.of(port), options.stream().filter(SETTING.asMatchPredicate()))
+                .toList()).orElseThrow(() -> new Failure("the node has not started; the log above has the cause"));
         if (signalled.isDone()) {
             return 0;
         }
@@ -100,8 +108,8 @@ public final class DevCommand {
     private static int port(String options) {
         Matcher option = PORT_OPTION.matcher(options);
         if (!option.matches() || Integer.parseInt(option.group(1)) > MAX_PORT) {
-            throw Failure.usage("invalid arguments \"" + options + "\": the only option is --port, with a number up to "
-                    + MAX_PORT + ", and COMMAND must follow the argument --");
+            throw Failure.usage("invalid arguments \"" + options + "\": an option must be --port with a number up to "
+                    + MAX_PORT + " or a setting from kadmos dev --help, and COMMAND must follow the argument --");
         }
         return Integer.parseInt(option.group(1));
     }

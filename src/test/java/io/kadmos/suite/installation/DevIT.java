@@ -69,7 +69,20 @@ final class DevIT {
     }
 
     @Test
-    void refusesSettingsAndAMissingCommand() throws Exception {
+    void acceptsTheSettingsThatItsErrorsAdvise() throws Exception {
+        assertThat(
+                run("""
+                        kadmos dev --kadmos.http.allowed-origins=http://localhost:5173 --port 0 --kadmos.http.allowed-hosts=db \\
+                            --kadmos.http.request-deadline=20s -- sh -c \\
+                            'curl -fsS -H "Origin: http://localhost:5173" -H "Host: db" "$KADMOS_URL/kv/"'
+                        kadmos dev --kadmos.http.allowed-host=db -- true || echo "status $?"
+                        """))
+                .contains("\"keys\":[]", "did you mean kadmos.http.allowed-hosts?", "status 1")
+                .doesNotContain("Exception");
+    }
+
+    @Test
+    void refusesOtherSettingsAndAMissingCommand() throws Exception {
         assertThat(run("""
                 for arguments in --kadmos.node.data-dir=data 'mvn test' '--port 70000' --; do
                     kadmos dev $arguments 2> /dev/null || printf $?
