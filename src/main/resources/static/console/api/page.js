@@ -1,6 +1,6 @@
 // The API page: Swagger UI on the node's OpenAPI document.
 
-import { get } from '../common/api.js';
+import { get, hasToken } from '../common/api.js';
 import { element } from '../common/dom.js';
 import { formatJson } from '../common/json.js';
 import { openPage } from '../common/shell.js';
@@ -79,9 +79,14 @@ openPage('API', async () => {
     defaultModelsExpandDepth: -1,
     syntaxHighlight: false,
     validatorUrl: null,
-    requestInterceptor: request => Object.assign(request, { url: request.url.replace(/\/kv\/[^?]*/, withSlashes), userFetch }),
+    requestInterceptor: request => Object.assign(request, { url: request.url.replace(/\/kv\/[^?]*/, withSlashes), userFetch, curlOptions: curlOptions() }),
   });
 });
+
+/** The viewer does not quote an option, so the shell expands the variable, and the page never shows the token. */
+function curlOptions() {
+  return hasToken() ? ['-H "Authorization: Bearer $KADMOS_TOKEN"'] : [];
+}
 
 /**
  * The viewer encodes the slashes of a key. They stay encoded around dots, which a browser would resolve to another key,

@@ -3,7 +3,7 @@
 import { ClusterFeed } from '../common/cluster-feed.js';
 import { DemoControls } from '../common/demo.js';
 import { element, make, redraw } from '../common/dom.js';
-import { healthOf } from '../common/health.js';
+import { healthOf, isSingleNode } from '../common/health.js';
 import { openPage } from '../common/shell.js';
 import { number, size } from '../common/words.js';
 import { showEvent } from './events.js';
@@ -20,7 +20,7 @@ function showHealth(cluster, nodes, differingNodes) {
     make('dl', { class: 'figures' },
       figure('Active nodes', number(nodes.filter(node => node.state === 'active').length), nodes.filter(node => node.slots > 0 || !['gone', 'drained'].includes(node.state)).length),
       figure('Available slots', number(available), slots.total),
-      figure('Under-replicated', number(slots.underReplicated)),
+      isSingleNode(nodes) ? figure('Copies of a key', number(1)) : figure('Under-replicated', number(slots.underReplicated)),
       figure('Slots to move', number(Math.max(slots.moving, cluster.placement.misplacedSlots))),
       figure('Disk in use', size(nodes.reduce((sum, node) => sum + (node.storage?.usedBytes ?? 0), 0)))));
 }
@@ -30,7 +30,7 @@ openPage('Cluster', identity => {
   let differingNodes = [];
   const feed = new ClusterFeed(async ({ cluster, nodes, demo }) => {
     element('viewpoint').textContent = `The cluster “${cluster.cluster.name}”, seen from ${cluster.self.name}.`;
-    controls.show(demo, cluster.slots.withoutQuorum);
+    controls.show(demo, cluster.slots.withoutQuorum, nodes);
     showNodes(cluster.placement, nodes, controls);
     differingNodes = await loadUsage() ?? differingNodes;
     showHealth(cluster, nodes, differingNodes);

@@ -15,11 +15,12 @@ export class DemoControls {
     this.demo = null;
     this.isBusy = false;
     this.slotsWithoutQuorum = 0;
+    this.members = [];
     this.message = ['', 'Add or stop nodes, and watch the data move.'];
   }
 
-  show(demo, slotsWithoutQuorum) {
-    Object.assign(this, { demo, slotsWithoutQuorum });
+  show(demo, slotsWithoutQuorum, members) {
+    Object.assign(this, { demo, slotsWithoutQuorum, members });
     element('demo').hidden = demo === null;
     if (demo === null) {
       return;
@@ -37,7 +38,7 @@ export class DemoControls {
 
   /** The message while stopped nodes keep slots unavailable. A command's progress or failure comes first. */
   outage() {
-    const stopped = this.demo.nodes.filter(node => node.state === 'stopped').map(node => node.name);
+    const stopped = this.members.filter(node => node.state === 'stopped' && node.slots > 0).map(node => node.name);
     if (this.slotsWithoutQuorum === 0 || stopped.length === 0 || this.isBusy || this.message[0] === 'bad') {
       return null;
     }
@@ -89,7 +90,7 @@ export class DemoControls {
 
   say(tone, text, isBusy) {
     Object.assign(this, { message: [tone, text], isBusy });
-    this.show(this.demo, this.slotsWithoutQuorum);
+    this.show(this.demo, this.slotsWithoutQuorum, this.members);
     this.onChange();
   }
 }

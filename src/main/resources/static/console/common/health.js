@@ -2,12 +2,16 @@
 
 import { count, listed } from './words.js';
 
+/** A single node can never reach the replication factor, so it has lost no copy. */
+export function isSingleNode(nodes) {
+  return nodes.filter(node => node.slots > 0).length === 1;
+}
+
 /** The most serious finding: its tone, a title and an explanation. */
 export function healthOf({ cluster, slots, settled, brokenLinks, replicationFactor }, nodes, differingNodes = []) {
   const full = nodes.filter(node => node.storage?.full).map(node => node.name);
   const silent = nodes.filter(node => node.state === 'stopped' && node.slots > 0).map(node => node.name);
-  // A single node can never reach the replication factor, so it has lost no copy.
-  const isSingle = nodes.filter(node => node.slots > 0).length === 1;
+  const isSingle = isSingleNode(nodes);
   const copies = isSingle ? `. A single node keeps one copy, and ${replicationFactor} replicas need as many nodes` : `, with ${replicationFactor} replicas`;
   const [, tone, title, text] = [
     [cluster.id === null, 'bad', 'Keys are unavailable', 'This node is not in a cluster yet. It waits for the other initial members, or for a seed.'],

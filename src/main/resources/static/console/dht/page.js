@@ -41,7 +41,7 @@ let identity, turn = 0, loading = 0;
 
 function takeCluster({ cluster, nodes, demo }) {
   Object.assign(state, { cluster, demo, nodes: nodes.filter(node => node.state !== 'gone' || node.slots > 0 || node.control) });
-  controls.show(demo, cluster.slots.withoutQuorum);
+  controls.show(demo, cluster.slots.withoutQuorum, nodes);
   draw();
   if (loading === 0) {
     load(shown.topic === chosen && !shown.problem && !topics[chosen].isLive);

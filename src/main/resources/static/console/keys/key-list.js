@@ -18,6 +18,8 @@ export class KeyList {
     this.starts = [''];
     this.next = null;
     this.chosen = null;
+    /** The query of the page whose rows are shown. */
+    this.shown = null;
     let typing;
     element('prefix').addEventListener('input', () => {
       clearTimeout(typing);
@@ -59,13 +61,19 @@ export class KeyList {
     const requestId = ++this.requestId;
     const folded = element('folders').checked;
     const query = new URLSearchParams({ prefix: this.prefix, after: this.starts.at(-1), limit: PAGE_ENTRIES, ...folded && { delimiter: '/' } });
+    const folderLength = folded ? this.prefix.lastIndexOf('/') + 1 : 0;
     try {
       const page = await get(`/kv/?${query}`);
       if (requestId === this.requestId) {
-        this.show(page, folded ? this.prefix.lastIndexOf('/') + 1 : 0);
+        this.shown = `${query}`;
+        this.show(page, folderLength);
       }
     } catch (problem) {
       if (requestId === this.requestId) {
+        if (this.shown !== `${query}`) { // the rows are those of another folder or page
+          this.shown = null;
+          this.show({ prefixes: [], keys: [] }, folderLength);
+        }
         this.fail(problem);
       }
     }
@@ -99,9 +107,11 @@ export class KeyList {
   key({ key, etag, bytes, contentType, expiresAt }, folderLength) {
     const written = timeOf(etag);
     const row = make('tr', {},
-      make('td', {}, make('button', { type: 'button', title: key, onclick: () => this.onChoose(key) }, plain(key.slice(folderLength) || key))),
+      make('td', {}, make('div', { class: 'entry' },
+        make('button', { type: 'button', title: key, onclick: () => this.onChoose(key) }, plain(key.slice(folderLength) || key)),
+        isLock(contentType) ? make('span', { class: 'pill warn' }, 'lock') : null)),
       make('td', { class: 'number' }, size(bytes)),
-      make('td', { title: contentType }, isLock(contentType) ? make('span', { class: 'pill warn' }, 'lock') : contentType.split(';')[0]),
+      make('td', { title: contentType }, contentType.split(';')[0]),
       make('td', { class: 'number' }, written ? moment(written) : '?'),
       make('td', { class: 'number' }, expiresAt ? countdown(new Date(expiresAt)) : '–'));
     markRow(row, key === this.chosen);

@@ -13,6 +13,8 @@ export class ValueForm {
     this.identity = identity;
     /** The stored value that the fields were filled from, or null. A new key has the key null. */
     this.original = null;
+    /** The content type that the user has not chosen, and that therefore follows the stored value. */
+    this.inheritedType = null;
     this.isBusy = false;
     element('editor').addEventListener('input', () => this.enable());
   }
@@ -36,6 +38,7 @@ export class ValueForm {
     element('value').hidden = text === null;
     element('value').value = text ?? '';
     element('type').value = stored.type;
+    this.inheritedType = version === null ? null : stored.type;
     element('expiry').options[0].hidden = element('expiry').options[0].disabled = version === null;
     element('expiry').value = initialExpiry(stored);
     element('ttl').value = '';
@@ -96,6 +99,9 @@ export class ValueForm {
       element('expiry').value = this.original.expiresAt ? 'after' : 'none';
       element('expiry').options[0].hidden = element('expiry').options[0].disabled = true;
       this.enable();
+    }
+    if (!isGone && isText(theirs) && element('type').value === this.inheritedType) {
+      element('type').value = this.inheritedType = theirs.type;
     }
     element('conflict').hidden = false;
     redraw(element('conflict'),

@@ -111,6 +111,7 @@ final class ConsoleApiIT {
         operation.locator("[data-param-name=key] input").fill("a/b");
         operation.locator(".execute").click();
         assertThat(operation.locator(".response-text")).hasText("[ \"<img src=x>\", 12345678901234567890 ]");
+        assertThat(operation.locator(".curl")).containsText("curl -H \"Authorization: Bearer $KADMOS_TOKEN\" -X 'GET'");
         Browser.assertLegible(page, "console-api");
         page.setViewportSize(400, 800);
         Browser.assertLegible(page, "console-api-phone");

@@ -113,6 +113,20 @@ final class ConsoleEditingIT extends ConsoleFixture {
         assertThat(page.locator("#save")).isHidden();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"text/plain", "text/css"})
+    void anOverwriteUndoesOnlyAContentTypeThatTheUserHasChangedToo(String mine) {
+        gateway.put("/kv/typed", "first", "Content-Type: text/plain");
+        visit("keys.html?key=typed");
+        page.locator("#value").fill("mine");
+        page.locator("#type").fill(mine);
+        gateway.put("/kv/typed", "first", "Content-Type: text/markdown");
+        page.locator("#save").click();
+        page.locator("#overwrite").click();
+        assertThat(page.locator("#outcome")).hasText("Saved.");
+        assertThat(header("typed", "Content-Type")).isEqualTo(mine.equals("text/plain") ? "text/markdown" : mine);
+    }
+
     @Test
     void anEditThatMeetsAnotherWriteKeepsBothUntilTheUserChooses() {
         gateway.put("/kv/shared", "first");

@@ -37,6 +37,22 @@ final class ConsoleSingleNodeIT extends ConsoleFixture {
                 .containsText("The nearest node stores the key. With more nodes, the key gets 3 replicas.");
         visit("cluster.html");
         assertThat(page.locator("#health .good")).containsText("A single node keeps one copy");
+        assertThat(page.locator("#health")).not().containsText("Under-replicated");
+    }
+
+    @Test
+    void theDemoAdvisesStartingOnlyNodesThatHoldSlots() {
+        visit("cluster.html");
+        page.locator("#health h2").waitFor();
+        page.evaluate("""
+                async () => {
+                  const { DemoControls } = await import('./common/demo.js');
+                  const nodes = [{ name: 'spare', state: 'stopped', slots: 0 },
+                    { name: 'a', state: 'stopped', slots: 9 }];
+                  new DemoControls(() => {}).show({ nodes, maxNodes: 2, suggestedNodes: 2 }, 9, nodes);
+                  document.title = document.querySelector('#demo p').textContent;
+                }""");
+        assertThat(page).hasTitle(Pattern.compile("Start a again"));
     }
 
     @Test

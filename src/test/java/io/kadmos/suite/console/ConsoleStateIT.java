@@ -36,6 +36,27 @@ final class ConsoleStateIT extends ConsoleFixture {
     }
 
     @Test
+    void theMarkOfALockStaysBesideAnOpenKeyAndOnAPhone() {
+        gateway.send("LOCK", "/kv/marked/a?ttl=1h", "worker");
+        visit("keys.html?key=marked/a");
+        assertThat(page.locator("#obstacle")).containsText("is a lock");
+        assertThat(page.locator("#list .pill")).isVisible();
+        page.setViewportSize(360, 640);
+        assertThat(page.locator("#list .pill")).isVisible();
+    }
+
+    @Test
+    void aFolderThatCannotBeOpenedShowsNoRowsOfThePreviousOne() {
+        gateway.put("/kv/outer/inner/a", "1");
+        visit("keys.html#outer/");
+        page.route(url -> url.contains("inner"), route -> route.abort());
+        page.locator("#list .folder").click();
+        assertThat(page.locator("#list-note")).containsText("does not respond");
+        assertThat(page.locator("#list tbody tr")).hasCount(0);
+        assertThat(page.locator("#trail")).containsText("inner");
+    }
+
+    @Test
     void aLockIsMarkedAndANewKeyCannotReplaceIt() {
         gateway.send("LOCK", "/kv/held/a?lease&ttl=1h", "worker");
         visit("keys.html#held/");
