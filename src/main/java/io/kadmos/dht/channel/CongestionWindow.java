@@ -1,9 +1,9 @@
 package io.kadmos.dht.channel;
 
 /**
- * Limits how many parts of large messages are in flight to one peer: NewReno as used by QUIC (RFC 9002 §7), counted in
- * parts. The window doubles every round trip until the first loss. After that, it grows by one part per round trip and
- * is reduced on loss (protocol.md W16).
+ * Limits how many parts of large messages are in flight to one peer: a variant of QUIC's NewReno (RFC 9002 §7),
+ * counted in parts. The window doubles every round trip until the first loss. After that, it grows by one part per
+ * round trip, and shrinks less after a loss than that of NewReno (protocol.md W16).
  */
 final class CongestionWindow {
 

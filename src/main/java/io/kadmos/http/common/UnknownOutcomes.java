@@ -10,12 +10,15 @@ import io.kadmos.problem.Problem;
  */
 final class UnknownOutcomes {
 
-    /** Known from Cloudflare as "unknown error". curl also repeats 500, 502 and 504. */
+    /**
+     * Known from Cloudflare as "unknown error". curl also repeats 500, 502 and 504. No status helps with a library that
+     * repeats every 5xx, such as go-retryablehttp, so its writes need an idempotency key.
+     */
     private static final int DO_NOT_REPEAT = 520;
 
     private UnknownOutcomes() {}
 
-    /** The same problem, with a status that no client repeats if the request must not be repeated. */
+    /** The same problem, with a status that few clients repeat if the request must not be repeated. */
     static Problem withSafeStatus(Problem problem, HttpServletRequest request) {
         return problem.kind() == Problem.Kind.OUTCOME_UNKNOWN && request.getHeader("Idempotency-Key") == null
                 && !Boolean.TRUE.equals(problem.members("").get("retryable")) && dependsOnCurrentValue(request)
