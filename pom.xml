@@ -41,10 +41,10 @@
         <vertx.version>5.2.5</vertx.version>
         <!-- Newer than the version that Spring Boot manages; no Spring Boot component uses it here. -->
         <opentelemetry.version>1.69.1</opentelemetry.version>
-        <!-- Later patches of the versions that Spring Boot manages. Remove each once Spring Boot has caught up. -->
+        <!-- Later than the versions that Spring Boot manages. Remove each once Spring Boot has caught up. -->
         <logback.version>1.6.10</logback.version>
-        <jackson-bom.version>3.1.10</jackson-bom.version>
-        <jackson-2-bom.version>2.21.10</jackson-2-bom.version>
+        <jackson-bom.version>3.3.0</jackson-bom.version>
+        <jackson-2-bom.version>2.23.0</jackson-2-bom.version>
         <rocksdb.version>11.14.0</rocksdb.version>
         <conscrypt.version>2.10.0</conscrypt.version>
 

@@ -22,7 +22,7 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade test builds the last release from its commit
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25

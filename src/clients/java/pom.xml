@@ -26,7 +26,7 @@
         <dependency>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
-            <version>3.1.10</version>
+            <version>3.3.0</version>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
