@@ -34,6 +34,7 @@ import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.RememberedNode;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.Rpc;
 import io.kadmos.dht.rpc.SenderTrust;
@@ -71,6 +72,7 @@ public final class Membership implements Rpc.Peers {
     private final IdentityConflicts identityConflicts;
     private final OwnCluster cluster;
     private final MemberClaims claims;
+    private final AbsentMembers absent;
 
     private Listeners listeners = Listeners.NONE;
     private NodeState state = NodeState.JOINING;
@@ -100,14 +102,13 @@ public final class Membership implements Rpc.Peers {
                 new Bootstrap.Context(context, this::introduction, this::decided,
                         () -> join.hasRuledOutCluster() && identityConflicts.nameTaken().isEmpty()));
         paths = new PathProbes(book, settings, context);
+        absent = new AbsentMembers(book, context, handshake::initiate);
     }
 
     /** Registers the handlers for all requests that this package serves. */
     public void registerHandlers(HandlerRegistry server) {
         server.on(Request.Hello.class, handshake::reply);
-        server.on(Request.Ping.class, this::reply);
-        server.on(Request.FindNode.class, this::reply);
-        server.on(Request.ProbePath.class, this::reply);
+        new PeerQueries(time, table, this::heard).registerHandlers(server);
         server.on(Request.ProposeBootstrap.class, bootstrap::reply);
         server.on(Request.OfferBootstrapRecord.class, bootstrap::reply);
         server.on(Request.AskBootstrapRecord.class, this::reply);
@@ -121,6 +122,7 @@ public final class Membership implements Rpc.Peers {
         liveness.start();
         upkeep.start();
         paths.start();
+        absent.start();
     }
 
     /** Stops every timer. */
@@ -130,6 +132,7 @@ public final class Membership implements Rpc.Peers {
         liveness.close();
         upkeep.close();
         paths.close();
+        absent.close();
     }
 
     /** Changes this node's state and announces it by a handshake with every node that is not suspect. */
@@ -249,6 +252,17 @@ public final class Membership implements Rpc.Peers {
         return book.peers();
     }
 
+    /** The members of slots that have not responded since this node started, as they were known before. */
+    public List<RememberedNode> absentMembers() {
+        return absent.all().stream().filter(node -> context.isOtherMember().test(node.contact().id())).toList();
+    }
+
+    /** The name of another node, even if it has not responded since this node started. */
+    public Optional<String> nameOf(Id node) {
+        return peer(node).map(Peer::name).or(() -> absent.all().stream()
+                .filter(each -> each.contact().id().equals(node)).map(RememberedNode::name).findFirst());
+    }
+
     /** The contacts of all other nodes that are known and not suspect. */
     public List<Contact> contacts() {
         return book.peers().stream().filter(peer -> !peer.isSuspect()).map(Peer::contact).toList();
@@ -332,23 +346,6 @@ public final class Membership implements Rpc.Peers {
         return new MembershipStatus(bootstrap.bootstrapRecord().isPresent(), bootstrap.missing(),
                 bootstrap.disagreement().or(join::awaited),
                 identityConflicts.nameTaken(), identityConflicts.recent(), skew(), time.isOutOfReach(), paths.narrow());
-    }
-
-    private void reply(Request.Ping ping, Contact caller, Consumer<Response> reply) {
-        heard(caller);
-        reply.accept(time.pong());
-    }
-
-    private void reply(Request.FindNode request, Contact caller, Consumer<Response> reply) {
-        heard(caller);
-        List<Contact> closest = table.closest(request.target(), Response.MAX_CONTACTS + 1).stream()
-                .filter(contact -> !contact.id().equals(caller.id())).limit(Response.MAX_CONTACTS).toList();
-        reply.accept(new Response.Nodes(closest));
-    }
-
-    private void reply(Request.ProbePath probe, Contact caller, Consumer<Response> reply) {
-        heard(caller);
-        reply.accept(new Response.PathProbed(probe.paddingBytes()));
     }
 
     /**

@@ -9,7 +9,6 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.LocalNode;
-import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
@@ -101,6 +100,6 @@ final class Participation {
     }
 
     private String name(Id node) {
-        return membership.peer(node).map(Peer::name).orElseGet(node::shortHex);
+        return membership.nameOf(node).orElseGet(node::shortHex);
     }
 }

@@ -173,7 +173,7 @@ public final class MembershipFixture {
             MembershipContext context = new MembershipContext(calls, resolver, metadata,
                     random, LossyNetwork.MAX_MESSAGE_BYTES,
                     NodeProfile.DEFAULT.placing(NodeProfile.Rule.NEAREST).with(safeguards),
-                    OptionalInt::empty, _ -> false, () -> false);
+                    OptionalInt::empty, _ -> false, _ -> false, () -> false);
             return new Membership(local(), plan, MembershipSettings.DEFAULT, KADEMLIA, context,
                     events::add);
         }

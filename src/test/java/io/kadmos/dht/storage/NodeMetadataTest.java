@@ -2,6 +2,7 @@ package io.kadmos.dht.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,8 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.RememberedNode;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.runtime.Disk.Edit;
@@ -60,11 +63,15 @@ class NodeMetadataTest {
         metadata.rememberCoordinator(new DiskId(-1, 9), () -> {});
         metadata.rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
         metadata.rememberPeers(peers);
+        List<RememberedNode> members = peers.stream().map(peer -> new RememberedNode(peer, "n".repeat(253),
+                new DiskId(1, -2), "r".repeat(63), Safeguards.TOKENS, Instant.ofEpochMilli(7), true)).toList();
+        metadata.rememberMembers(members);
         metadata.rememberKept(Set.of(new Slot(0), new Slot(0xffff)), () -> {});
         NodeMetadata restarted = load();
         assertThat(restarted.coordinator()).contains(new DiskId(-1, 9));
         assertThat(restarted.bootstrapRecord()).contains(BOOTSTRAP_RECORD);
         assertThat(restarted.peers()).isEqualTo(peers);
+        assertThat(restarted.members()).isEqualTo(members);
         assertThat(restarted.kept()).containsExactlyInAnyOrder(new Slot(0), new Slot(0xffff));
         restarted.rememberKept(Set.of(), () -> {});
         assertThat(load().kept()).isEmpty();

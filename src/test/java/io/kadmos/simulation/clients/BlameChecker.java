@@ -3,6 +3,7 @@ package io.kadmos.simulation.clients;
 import java.util.Collections;
 import java.util.Set;
 
+import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.register.FailureCause;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.OutcomeUnknown;
@@ -10,6 +11,7 @@ import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Cluster;
 import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.faults.Fault;
+import io.kadmos.simulation.mutants.Private;
 import io.kadmos.simulation.runtime.World;
 
 /** Checks that no failure names a node as silent that is up, reachable and responding (protocol.md R31). */
@@ -38,6 +40,13 @@ record BlameChecker(World world, Cluster cluster, SimulationOptions options) {
     private boolean isResponding(Machine other, Machine gateway) {
         long since = Math.max(Math.max(other.awakeSinceNanos(), gateway.awakeSinceNanos()),
                 world.network().reliableSinceNanos(other.index(), gateway.index()));
-        return other.isServing() && world.scheduler().nowNanos() - since > SETTLING_NANOS;
+        return other.isServing() && world.scheduler().nowNanos() - since > SETTLING_NANOS && hasMet(gateway, other);
+    }
+
+    /** A gateway pings a member that it has not met since its start too rarely to show that their link is cut. */
+    private static boolean hasMet(Machine gateway, Machine other) {
+        return gateway.node().map(node -> Private.get(Private.get(node, "executor"), "running"))
+                .map(running -> (Membership) Private.get(running, "membership"))
+                .flatMap(membership -> membership.contact(other.member().node())).isPresent();
     }
 }

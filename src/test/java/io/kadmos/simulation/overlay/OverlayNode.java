@@ -43,7 +43,8 @@ final class OverlayNode {
                 (to, request, call, done) -> plug.call(to, request, call.timeout(), done), plug::waitLimit, loop);
         MembershipContext around = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                 new NodeMetadata(new MemoryDisk(loop, Long.MAX_VALUE / 2)), random,
-                SimulatedNetwork.MAX_DATAGRAM_BYTES, NodeProfile.DEFAULT, OptionalInt::empty, _ -> false, () -> false);
+                SimulatedNetwork.MAX_DATAGRAM_BYTES, NodeProfile.DEFAULT, OptionalInt::empty, _ -> false, _ -> false,
+                () -> false);
         this.membership = new Membership(self, new BootstrapPlan(List.of(), 3, SlotSpace.DEFAULT), settings,
                 KademliaSettings.DEFAULT, around, _ -> {});
         membership.registerHandlers(plug::on);

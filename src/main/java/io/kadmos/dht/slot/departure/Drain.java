@@ -9,7 +9,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
@@ -209,7 +208,7 @@ public final class Drain {
     }
 
     private String name(Member member) {
-        return membership.peer(member.node()).map(Peer::name).orElseGet(() -> member.node().shortHex());
+        return membership.nameOf(member.node()).orElseGet(() -> member.node().shortHex());
     }
 
     private String missing() {

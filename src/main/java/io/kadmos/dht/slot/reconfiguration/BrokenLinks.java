@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 
@@ -92,6 +91,6 @@ public final class BrokenLinks {
     private Stream<String> ownPeers(List<Link> links, List<Link> except) {
         return links.stream().filter(link -> link.one().equals(self) || link.other().equals(self))
                 .filter(link -> !except.contains(link)).map(link -> link.one().equals(self) ? link.other() : link.one())
-                .map(node -> membership.peer(node).map(Peer::name).orElseGet(node::shortHex));
+                .map(node -> membership.nameOf(node).orElseGet(node::shortHex));
     }
 }

@@ -282,7 +282,7 @@ public final class Recovery {
         private String name(Member member) {
             String known = member.equals(context.self())
                     ? membership.introduction().nodeName()
-                    : membership.peer(member.node()).map(Peer::name).orElse("node");
+                    : membership.nameOf(member.node()).orElse("node");
             return known + " " + member.node().shortHex() + " with the disk " + member.disk().hex();
         }
     }
