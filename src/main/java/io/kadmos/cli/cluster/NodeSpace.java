@@ -16,6 +16,7 @@ record NodeSpace(Json node) {
     /** Large uploads are rejected before the last byte is used, so a node with less space left counts as full. */
     private static final long NEARLY_FULL_BYTES = 64 << 20;
     private static final int NEARLY_FULL_FRACTION = 20;
+    private static final int MIN_COPIES_TO_LOSE_ONE = 3;
 
     /** The values under {@link #COLUMNS}. */
     Stream<String> cells() {
@@ -23,8 +24,11 @@ record NodeSpace(Json node) {
                 .map(member -> node.has("storage") ? Sizes.format(bytes(member)) : "-");
     }
 
-    /** What to do about a node that holds slots and is full. */
-    Optional<String> problem() {
+    /**
+     * What to do about a node that holds slots and is full. The last remedy is to stop it, if all keys would then
+     * still have a majority with space.
+     */
+    Optional<String> problem(ClusterState state) {
         boolean isFull = node.object("storage").isTrue("full");
         boolean isNearlyFull = bytes("freeBytes") + bytes("reclaimableBytes") < Math.min(NEARLY_FULL_BYTES,
                 bytes("usedBytes") / NEARLY_FULL_FRACTION);
@@ -35,7 +39,17 @@ record NodeSpace(Json node) {
                 ? " has a full disk, so writes"
                 : " has a nearly full disk, so writes above "
                         + Sizes.format(bytes("freeBytes") + bytes("reclaimableBytes")))
-                + " get 507. Delete keys or other programs' files, enlarge its volume or add a node.");
+                + " get 507. Delete keys or other programs' files, enlarge its volume or add a node."
+                + (isFull && isDispensable(state)
+                        ? " As a last resort, stop it: writes then resume, but its keys have one copy less, and the"
+                                + " failure of a second node can make them unavailable."
+                        : ""));
+    }
+
+    private boolean isDispensable(ClusterState state) {
+        return state.replicationFactor() >= MIN_COPIES_TO_LOSE_ONE
+                && state.cluster().object("slots").number("underReplicated") == 0
+                && state.nodes().stream().filter(each -> each.object("storage").isTrue("full")).count() == 1;
     }
 
     /** What to do about slots that wait for space, and about corrupt keys. */

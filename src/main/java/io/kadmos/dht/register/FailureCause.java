@@ -6,7 +6,13 @@ import io.kadmos.dht.id.Key;
 
 /** Why an operation has no result (protocol.md R31). Immutable. */
 public sealed interface FailureCause
-        permits NotApplied.Reason, FailureCause.NoMajority, FailureCause.FullDisks, FailureCause.CorruptKey {
+        permits NotApplied.Reason, FailureCause.NoMajority, FailureCause.AboveWatermark, FailureCause.FullDisks,
+        FailureCause.CorruptKey {
+
+    /** Whether a write was refused because it would grow a disk that is above its high watermark. */
+    default boolean isStorageFull() {
+        return this == NotApplied.Reason.STORAGE_FULL || this instanceof AboveWatermark;
+    }
 
     /**
      * Too many members of a slot have stopped responding to this node.
@@ -14,6 +20,13 @@ public sealed interface FailureCause
      * @param silent the sorted names of their nodes
      */
     record NoMajority(List<String> silent) implements FailureCause {}
+
+    /**
+     * {@link NotApplied.Reason#STORAGE_FULL}, if this node knows which members are above their high watermark.
+     *
+     * @param full the sorted names of their nodes
+     */
+    record AboveWatermark(List<String> full) implements FailureCause {}
 
     /**
      * A quorum needs members that have no space for the record (protocol.md S1).

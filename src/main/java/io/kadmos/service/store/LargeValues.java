@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -25,6 +26,7 @@ import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.ChunkOutcome;
 import io.kadmos.dht.register.Commit;
+import io.kadmos.dht.register.FailureCause;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.WriteOutcome;
@@ -101,7 +103,7 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
             long available = self.storage().map(StorageReport::reclaimableBytes).orElse(0L)
                     + Math.max(0, freeDiskBytes.getAsLong());
             if (length * self.slots() / status.slots().total() > available) {
-                throw Outcomes.notApplied(NotApplied.Reason.STORAGE_FULL);
+                throw Outcomes.notApplied(new FailureCause.AboveWatermark(List.of(self.name())));
             }
         }
     }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import io.kadmos.dht.node.BackgroundTask;
 import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.Readiness;
+import io.kadmos.dht.register.FailureCause;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.runtime.RowName;
@@ -84,7 +86,7 @@ class DiskSpaceTest {
                 scenario.machine(full).disk().full(true);
                 scenario.pass(Duration.ofSeconds(1));
                 assertThat(scenario.reply(scenario.beginPut(0, "value").outcome()))
-                        .isEqualTo(new NotApplied(NotApplied.Reason.STORAGE_FULL));
+                        .isEqualTo(new NotApplied(new FailureCause.AboveWatermark(List.of("node-" + full))));
                 assertThat(scenario.reply(node(scenario, 0).status()).nodes())
                         .filteredOn(peer -> peer.storage().orElseThrow().isFull()).map(NodeStatus.Peer::name)
                         .containsExactly("node-" + full);

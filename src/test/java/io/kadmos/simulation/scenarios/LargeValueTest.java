@@ -21,7 +21,6 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.ChunkOutcome;
-import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Written;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.checkers.ReplicaInvariants;
@@ -83,7 +82,7 @@ class LargeValueTest {
             store(script, 1);
             script.cluster().machines().forEach(machine -> machine.disk().full(true));
             assertThat(script.reply(node(script, 0).upload(Key.of("other")).open(CALL)))
-                    .contains(new NotApplied(NotApplied.Reason.STORAGE_FULL));
+                    .hasValueSatisfying(refusal -> assertThat(refusal.reason().isStorageFull()).isTrue());
             script.delete(0);
             script.within(UNTIL_COLLECTED, isCollected());
         });

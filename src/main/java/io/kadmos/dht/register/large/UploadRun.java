@@ -135,7 +135,7 @@ public final class UploadRun {
     }
 
     private boolean isWorthRetrying(NotApplied failure, Duration left) {
-        return failure.reason() == Reason.STORAGE_FULL
+        return failure.reason().isStorageFull()
                 ? left.compareTo(MIN_TIME_TO_DIVIDE) > 0 && registers.gateway().members().space().isBeingFreed()
                 : left.compareTo(RETRY_PAUSE) > 0;
     }

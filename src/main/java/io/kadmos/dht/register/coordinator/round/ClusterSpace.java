@@ -10,6 +10,11 @@ public interface ClusterSpace {
         return false;
     }
 
+    /** Like {@link #isFull}, also for this node. */
+    default boolean isAboveWatermark(Id node) {
+        return false;
+    }
+
     /** Whether a node, which may be this one, is so near its reserve that it rejects some records. */
     default boolean isAtReserve(Id node) {
         return false;
