@@ -265,6 +265,15 @@ groups:
           summary: 'The prefix {{ $labels.prefix }} uses more than 90% of its quota.'
           description: Writes that grow the prefix will get 507. Delete keys, or raise the quota.
           runbook_url: docs/troubleshooting.md#kadmosquotanearlyfull
+      - alert: KadmosQuotaRefusing
+        # A quota that is far from full can still refuse a large value.
+        expr: sum by (cluster, job, namespace, prefix) (increase(kadmos_quota_rejections_total[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The quota of {{ $labels.prefix }} has refused a write.'
+          description: A client has received 507 within the last ten minutes. Delete keys, or raise the quota.
+          runbook_url: docs/troubleshooting.md#kadmosquotarefusing
       - alert: KadmosPoliciesDiffer
         expr: max by (cluster, job, namespace) (kadmos_policies_differing_nodes > 0 or kadmos_policies_file_invalid > 0)
         for: 10m

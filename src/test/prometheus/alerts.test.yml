@@ -577,3 +577,22 @@ tests:
               runbook_url: docs/troubleshooting.md#kadmosclientsrefused
       - eval_time: 15m
         alertname: KadmosClientsRefused
+
+  - name: one write that a quota refuses is reported for ten minutes
+    interval: 1m
+    input_series:
+      - series: kadmos_quota_rejections_total{job="kadmos", instance="a", prefix="maven/"}
+        values: 0 0 1x20
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: KadmosQuotaRefusing
+      - eval_time: 3m
+        alertname: KadmosQuotaRefusing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos, prefix: maven/}
+            exp_annotations:
+              summary: The quota of maven/ has refused a write.
+              description: A client has received 507 within the last ten minutes. Delete keys, or raise the quota.
+              runbook_url: docs/troubleshooting.md#kadmosquotarefusing
+      - eval_time: 15m
+        alertname: KadmosQuotaRefusing

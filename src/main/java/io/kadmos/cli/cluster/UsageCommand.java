@@ -22,6 +22,9 @@ import io.kadmos.format.Json;
         "  kadmos usage"})
 public final class UsageCommand implements CliAction {
 
+    /** The share at which the alert fires too. */
+    private static final double NEARLY_FULL = 0.9;
+
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Instead, count the readable keys and bytes in"
             + " each folder below this prefix, which may be empty.")
     @Nullable String countedPrefix;
@@ -51,6 +54,7 @@ public final class UsageCommand implements CliAction {
                 .forEach(each -> terminal.report("Warning: " + size(each, "formerCacheBytes") + " under "
                         + Terminal.escape(each.text("prefix")) + " were written while it was a cache, and will still"
                         + " expire; a write or copy drops the cache's expiry, but not a TTL that the writer chose"));
+        quotaWarnings(usage).forEach(warning -> terminal.report("Warning: " + warning));
         if (usage.isTrue("cachesLimitedByDisk")) {
             terminal.report("Warning: the disk limits the caches: within the last day, entries were evicted for lack of"
                     + " space before cache-size was reached; add disk space or lower cache-size");
@@ -61,6 +65,17 @@ public final class UsageCommand implements CliAction {
         if (!problems(usage).isEmpty()) {
             throw new Failure(String.join("; ", problems(usage)));
         }
+    }
+
+    static List<String> quotaWarnings(Json usage) {
+        return usage.list("prefixes", Json.class).stream()
+                .filter(each -> each.isTrue("refusing") || (each.list("policy", String.class).contains("quota")
+                        && each.number("bytes") > NEARLY_FULL * (double) each.number("limit")))
+                .map(each -> "the quota of " + Terminal.escape(each.text("prefix"))
+                        + (each.isTrue("refusing") ? " has refused a write within ten minutes" : " is nearly full")
+                        + ": it uses " + size(each, "bytes") + " of " + size(each, "limit")
+                        + ". Delete keys, or raise the quota.")
+                .toList();
     }
 
     static List<String> problems(Json usage) {

@@ -10,13 +10,20 @@ import java.util.List;
  * @param prefixes in the order of the policies
  * @param isInReserve whether the node's free space is within the cache reserve, so that caches must not grow
  * @param needsEviction whether live data leaves so little space that caches must shrink
+ * @param refusing one bit for each prefix whose quota has recently refused a write through the node
  */
 public record UsageReport(long policies, int slots, List<PrefixUsage> prefixes, boolean isInReserve,
-        boolean needsEviction) {
+        boolean needsEviction, int refusing) {
 
     public static final int MAX_PREFIXES = 32;
     /** The report of a node without policies. */
     public static final UsageReport NONE = new UsageReport(0, 0, List.of(), false, false);
+
+    /** A report without refusals. */
+    public UsageReport(long policies, int slots, List<PrefixUsage> prefixes, boolean isInReserve,
+            boolean needsEviction) {
+        this(policies, slots, prefixes, isInReserve, needsEviction, 0);
+    }
 
     /** Copies the list and checks the bounds. */
     public UsageReport {
@@ -24,5 +31,10 @@ public record UsageReport(long policies, int slots, List<PrefixUsage> prefixes, 
         if (slots < 0 || slots > SlotSpace.MAX_COUNT || prefixes.size() > MAX_PREFIXES) {
             throw new IllegalArgumentException("invalid usage: " + slots + " slots, " + prefixes.size() + " prefixes");
         }
+    }
+
+    /** This report with other refusals. */
+    public UsageReport withRefusing(int bits) {
+        return new UsageReport(policies, slots, prefixes, isInReserve, needsEviction, bits);
     }
 }

@@ -13,6 +13,7 @@ import io.kadmos.dht.record.PrefixUsage;
  * @param differingNodes the names of the live nodes whose policies are not those of this node
  * @param isInReserve whether some live node has no space left for caches
  * @param isLimitedByDisk whether caches had to shrink within the last day, because a disk was short of space
+ * @param refusing the prefixes whose quota has refused a write through any live node within ten minutes
  */
 public record ClusterUsage(Map<String, PrefixUsage> prefixes, Map<String, Long> evictions,
-        List<String> differingNodes, boolean isInReserve, boolean isLimitedByDisk) {}
+        List<String> differingNodes, boolean isInReserve, boolean isLimitedByDisk, List<String> refusing) {}

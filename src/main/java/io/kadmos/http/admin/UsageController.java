@@ -35,17 +35,21 @@ final class UsageController {
      * The counts are null until some node has counted the prefix.
      *
      * @param formerCacheBytes of the values that expire and were written while the prefix was a cache; null if none
+     * @param refusing true if its quota has refused a write within ten minutes; otherwise null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record PrefixView(String prefix, List<String> policy, @Nullable Long keys, @Nullable Long bytes,
-            @Nullable Long limit, @Nullable Long unevictableBytes, @Nullable Long formerCacheBytes) {
+            @Nullable Long limit, @Nullable Long unevictableBytes, @Nullable Long formerCacheBytes,
+            @Nullable Boolean refusing) {
 
-        static PrefixView of(Policy policy, Optional<PrefixUsage> usage) {
+        static PrefixView of(Policy policy, ClusterUsage all) {
+            Optional<PrefixUsage> usage = Optional.ofNullable(all.prefixes().get(policy.prefix()));
             return new PrefixView(policy.prefix(), policy.options(), usage.map(PrefixUsage::keys).orElse(null),
                     usage.map(PrefixUsage::bytes).orElse(null), policy.limitBytes() == 0 ? null : policy.limitBytes(),
                     usage.filter(_ -> policy.isCache()).map(each -> each.bytes() - each.evictableBytes()).orElse(null),
                     usage.filter(_ -> !policy.isCache()).map(PrefixUsage::evictableBytes).filter(bytes -> bytes > 0)
-                            .orElse(null));
+                            .orElse(null),
+                    (policy.quotaBytes() > 0 && all.refusing().contains(policy.prefix())) ? true : null);
         }
     }
 
@@ -56,8 +60,6 @@ final class UsageController {
         return new UsageView(HexFormat.of().toHexDigits(inForce.hash()), policies.fileError().orElse(null),
                 usage.differingNodes(),
                 usage.isInReserve() && inForce.all().stream().anyMatch(Policy::isCache), usage.isLimitedByDisk(),
-                inForce.all().stream()
-                        .map(each -> PrefixView.of(each, Optional.ofNullable(usage.prefixes().get(each.prefix()))))
-                        .toList());
+                inForce.all().stream().map(each -> PrefixView.of(each, usage)).toList());
     }
 }

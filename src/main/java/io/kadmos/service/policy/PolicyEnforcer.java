@@ -156,6 +156,7 @@ public final class PolicyEnforcer {
         } catch (Problem problem) {
             if (policy != null && problem.kind() == Kind.QUOTA_EXCEEDED) {
                 rejectionsOf(policy).increment();
+                store.quotaRefused(policy.prefix());
             }
             throw problem;
         }

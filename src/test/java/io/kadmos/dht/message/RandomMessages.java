@@ -399,6 +399,10 @@ public final class RandomMessages {
     }
 
     private UsageReport usage() {
+        return plainUsage().withRefusing(random.nextBoolean() ? 0 : random.nextInt());
+    }
+
+    private UsageReport plainUsage() {
         return new UsageReport(random.nextLong(), random.nextInt(4097),
                 list(5, () -> new PrefixUsage(random.nextLong(), random.nextLong(), random.nextLong())),
                 random.nextBoolean(), random.nextBoolean());

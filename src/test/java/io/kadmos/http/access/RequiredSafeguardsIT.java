@@ -75,6 +75,20 @@ final class RequiredSafeguardsIT {
     }
 
     @Test
+    void theStatusWarnsOfAQuotaThatIsNearlyFullOrHasRefusedAWriteThroughAnotherNode() throws IOException {
+        String policies = "--kadmos.policies.file=" + Files.writeString(directory.resolve("policies.yaml"),
+                "policies: [{prefix: full/, quota: 10KB}, {prefix: maven/, quota: 10KB}]");
+        RunningGateway first = ready(start("first", OPEN, policies));
+        RunningGateway second = ready(start("second", OPEN, policies));
+
+        await().atMost(TIMEOUT).until(() -> first.put("/kv/full/a", "x".repeat(9_500)).statusCode() < 300);
+        await().atMost(TIMEOUT).until(() -> second.put("/kv/maven/a", "x".repeat(20_000)).statusCode() == 507);
+
+        awaitStatus(first, "Warning: the quota of full/ is nearly full");
+        awaitStatus(first, "Warning: the quota of maven/ has refused a write");
+    }
+
+    @Test
     void aNodeThatJoinsWithoutThePoliciesFileServesNoKeysUntilItHasHadOne() throws IOException {
         String policies = "--kadmos.policies.file=" + Files.writeString(directory.resolve("policies.yaml"),
                 "policies: [{prefix: releases/, write-once: true}]");

@@ -34,6 +34,7 @@ public final class PrefixUpkeep {
 
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration SCAN_RETRY = Duration.ofSeconds(10);
+    private static final Duration RECENT_REFUSAL = Duration.ofMinutes(10);
     /** Caches shrink before they reach the reserve, so that their garbage has space until it is freed. */
     private static final double RESERVES_BEFORE_EVICTION = 2;
 
@@ -46,6 +47,8 @@ public final class PrefixUpkeep {
     private final Map<String, PrefixCounter> counters = new TreeMap<>();
     private final Map<String, CacheEviction> caches = new TreeMap<>();
     private final Map<String, Long> evictions = new TreeMap<>();
+    /** The uptime until which the latest refusal of each quota is reported. */
+    private final Map<String, Duration> refusals = new TreeMap<>();
     private PrefixRules rules = PrefixRules.NONE;
     /** Evicts from all caches together while a disk is short of space. */
     private CacheEviction allCaches;
@@ -87,6 +90,7 @@ public final class PrefixUpkeep {
         diskLimit = new DiskLimit();
         counters.keySet().retainAll(next.cacheSizes().keySet());
         evictions.keySet().retainAll(caches.keySet());
+        refusals.keySet().retainAll(next.cacheSizes().keySet());
         summed = null;
         count();
         if (!isTicking && !next.cacheSizes().isEmpty()) {
@@ -104,13 +108,25 @@ public final class PrefixUpkeep {
         reads.read(key);
     }
 
+    /** Notes that the quota of a prefix has refused a write through this node. */
+    public void refused(String prefix) {
+        refusals.put(prefix, loop.uptime().plus(RECENT_REFUSAL));
+    }
+
     /** The current estimate, without any request. */
     public ClusterUsage usage() {
         if (!isTicking) {
             reports.updatePeers();
         }
         return new ClusterUsage(totals(), Map.copyOf(evictions), reports.differingFrom(rules.hash()),
-                reports.any(UsageReport::isInReserve), diskLimit.wasExceededRecently(loop.uptime()));
+                reports.any(UsageReport::isInReserve), diskLimit.wasExceededRecently(loop.uptime()),
+                rules.cacheSizes().keySet().stream().filter(prefix -> reports
+                        .any(report -> report.policies() == rules.hash() && (report.refusing() & bitOf(prefix)) != 0))
+                        .toList());
+    }
+
+    private int bitOf(String prefix) {
+        return 1 << rules.cacheSizes().headMap(prefix).size();
     }
 
     private void tick() {
@@ -198,6 +214,9 @@ public final class PrefixUpkeep {
         double reserve = served == 0 ? 0 : rules.cacheReserve() * (disk.usedBytes() + free);
         return new UsageReport(rules.hash(), isCounted ? served : 0,
                 isCounted ? sums : Collections.nCopies(rules.cacheSizes().size(), PrefixUsage.NONE), free < reserve,
-                free + disk.reclaimableBytes() < RESERVES_BEFORE_EVICTION * reserve);
+                free + disk.reclaimableBytes() < RESERVES_BEFORE_EVICTION * reserve,
+                rules.cacheSizes().keySet().stream()
+                        .filter(prefix -> refusals.getOrDefault(prefix, Duration.ZERO).compareTo(loop.uptime()) > 0)
+                        .mapToInt(this::bitOf).sum());
     }
 }
