@@ -1,6 +1,8 @@
 # Prometheus alerting rules for Kadmos. Investigate a warning within a day, and a critical alert immediately.
 # Each runbook_url is relative to the repository; the chart value metrics.prometheusRule.runbookBaseUrl replaces "docs".
 # The labels cluster, job and namespace identify a Kadmos cluster. Series need not have cluster or namespace.
+# A rate over five minutes stays high after its cause has ended, so such a rule is silent if the last minute was healthy
+# or idle. With "unless", it still fires if Prometheus scrapes too rarely to judge one minute.
 groups:
   - name: kadmos-data
     rules:
@@ -131,7 +133,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.instance }} reaches too few other nodes to serve requests.'
-          description: Check that UDP traffic passes between the nodes.
+          description: First check that the other nodes are running. If they are, check that UDP traffic passes between them and this node.
           runbook_url: docs/troubleshooting.md#kadmosnodeisolated
       - alert: KadmosLongDatagramsLost
         expr: kadmos_narrow_paths > 0
@@ -152,7 +154,9 @@ groups:
           description: The member brokenLinks of /cluster names the nodes. Check that UDP traffic passes between them in both directions.
           runbook_url: docs/troubleshooting.md#kadmosbrokenlink
       - alert: KadmosWrongSecret
-        expr: sum by (cluster, job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[5m])) > 10
+        expr: |-
+          sum by (cluster, job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[5m])) > 10
+          unless sum by (cluster, job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[1m])) == 0
         for: 1m
         labels:
           severity: warning
@@ -248,7 +252,9 @@ groups:
           description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
           runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
       - alert: KadmosEventLoopBusy
-        expr: rate(kadmos_event_loop_busy_seconds_total[5m]) > 0.8
+        expr: |-
+          rate(kadmos_event_loop_busy_seconds_total[5m]) > 0.8
+          unless rate(kadmos_event_loop_busy_seconds_total[1m]) <= 0.8
         for: 10m
         labels:
           severity: warning
@@ -284,7 +290,10 @@ groups:
           description: The intended policies are not in force everywhere. Give all nodes the same valid file.
           runbook_url: docs/troubleshooting.md#kadmospoliciesdiffer
       - alert: KadmosSlowDisk
-        expr: histogram_quantile(0.99, sum by (cluster, job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
+        expr: |-
+          histogram_quantile(0.99, sum by (cluster, job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
+          unless (histogram_quantile(0.99, sum by (cluster, job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[1m])))
+            unless histogram_quantile(0.99, sum by (cluster, job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[1m]))) > 0.25)
         for: 10m
         labels:
           severity: warning
@@ -293,7 +302,9 @@ groups:
           description: Writes wait for the disks of a quorum. Check for other processes that use the disk.
           runbook_url: docs/troubleshooting.md#kadmosslowdisk
       - alert: KadmosDatagramsDropped
-        expr: sum by (cluster, job, namespace, instance, reason) (rate(kadmos_datagrams_dropped_total{reason!~"unknown-key|not-authentic"}[5m])) > 1
+        expr: |-
+          sum by (cluster, job, namespace, instance, reason) (rate(kadmos_datagrams_dropped_total{reason!~"unknown-key|not-authentic"}[5m])) > 1
+          unless sum by (cluster, job, namespace, instance, reason) (rate(kadmos_datagrams_dropped_total{reason!~"unknown-key|not-authentic"}[1m])) <= 1
         for: 5m
         labels:
           severity: warning
@@ -305,7 +316,10 @@ groups:
   - name: kadmos-clients
     rules:
       - alert: KadmosSlowOperations
-        expr: histogram_quantile(0.99, sum by (cluster, job, namespace, operation, le) (rate(kadmos_kv_operations_seconds_bucket[5m]))) > 0.5
+        expr: |-
+          histogram_quantile(0.99, sum by (cluster, job, namespace, operation, le) (rate(kadmos_kv_operations_seconds_bucket[5m]))) > 0.5
+          unless (histogram_quantile(0.99, sum by (cluster, job, namespace, operation, le) (rate(kadmos_kv_operations_seconds_bucket[1m])))
+            unless histogram_quantile(0.99, sum by (cluster, job, namespace, operation, le) (rate(kadmos_kv_operations_seconds_bucket[1m]))) > 0.5)
         for: 5m
         labels:
           severity: warning
@@ -317,6 +331,8 @@ groups:
         expr: |-
           sum by (cluster, job, namespace) (rate(kadmos_kv_operations_seconds_count{outcome=~"not-applied|unknown"}[5m]))
             / sum by (cluster, job, namespace) (rate(kadmos_kv_operations_seconds_count[5m])) > 0.01
+          unless sum by (cluster, job, namespace) (rate(kadmos_kv_operations_seconds_count{outcome=~"not-applied|unknown"}[1m]))
+            <= 0.01 * sum by (cluster, job, namespace) (rate(kadmos_kv_operations_seconds_count[1m]))
         for: 5m
         labels:
           severity: critical

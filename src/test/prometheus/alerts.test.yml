@@ -48,7 +48,7 @@ tests:
           - exp_labels: {severity: critical, job: kadmos, instance: a, reason: isolated}
             exp_annotations:
               summary: 'a reaches too few other nodes to serve requests.'
-              description: Check that UDP traffic passes between the nodes.
+              description: First check that the other nodes are running. If they are, check that UDP traffic passes between them and this node.
               runbook_url: docs/troubleshooting.md#kadmosnodeisolated
       - eval_time: 6m
         alertname: KadmosNodeNotReady

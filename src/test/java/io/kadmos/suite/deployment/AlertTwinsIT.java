@@ -42,7 +42,7 @@ final class AlertTwinsIT {
 
     @ParameterizedTest
     @CsvSource({"alerts.test.yml, cluster", "alerts.test.yml, namespace", "backups.test.yml, cluster",
-            "backups.test.yml, namespace"})
+            "backups.test.yml, namespace", "rates.test.yml, cluster"})
     void aHealthyTwinChangesNoAlert(String name, String label) throws Exception {
         // To YAML, a series such as 0x20 is a hexadecimal number.
         Map<String, Object> original = new Yaml()
