@@ -80,7 +80,7 @@ final class CountedRequestsIT {
     @Test
     void countsWhatTheGatewayRefuses() throws InterruptedException {
         ask("GET", "/kv/absent", KEY, 404, TokenFile.ADMIN);
-        ask("GET", "/nowhere", "/**", 404, TokenFile.ADMIN);
+        ask("GET", "/nowhere", "NOT_FOUND", 404, TokenFile.ADMIN);
         ask("PATCH", "/kv/a", KEY, 415, TokenFile.ADMIN);
         ask("PUT", "/kv/a", KEY, 412, TokenFile.ADMIN, "If-Match: \"x\"");
         expected.merge("PUT " + KEY + " 413", 1, Integer::sum);

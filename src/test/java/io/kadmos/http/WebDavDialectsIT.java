@@ -40,7 +40,7 @@ final class WebDavDialectsIT {
             assertThat(status(method, "/dav")).as(method).isEqualTo(status(method, "/dav/"));
         }
         assertThat(node.send("PROPFIND", "/dav", "", "Depth: 0").statusCode()).isEqualTo(401);
-        assertThat(status("PROPFIND", "/dave", "Depth: 0")).isEqualTo(403);
+        assertThat(status("PROPFIND", "/dave", "Depth: 0")).isEqualTo(404);
     }
 
     @Test

@@ -17,8 +17,8 @@ import io.kadmos.problem.Problem;
 
 /**
  * Authenticates a request by the token in its {@link AuthorizationHeader}, and checks what its request line shows, so
- * that no body is read in vain. A path that is not listed here and not of a front end requires {@link
- * Permission#ADMIN}, so new paths are protected by default. A rejection reveals nothing about keys. Thread-safe.
+ * that no body is read in vain. A route that is not listed here and not of a front end requires {@link
+ * Permission#ADMIN}, so new routes are protected by default. A rejection reveals nothing about keys. Thread-safe.
  */
 @Component
 public final class TokenAuthorization {
@@ -142,8 +142,10 @@ public final class TokenAuthorization {
                 throw Principal.forbidden("this path requires a token with the monitor or admin permission");
             }
         } else if (!path.equals(AuthController.SESSION) && !path.equals(KeyPath.TRANSACTIONS)) {
-            routes.frontEnd(path).ifPresentOrElse(frontEnd -> frontEnd.authorize(principal, request),
-                    () -> requireAdmin(principal, path.equals("/cluster/export")));
+            routes.frontEnd(path).ifPresentOrElse(frontEnd -> frontEnd.authorize(principal, request), () -> {
+                routes.requireController(request);
+                requireAdmin(principal, path.equals("/cluster/export"));
+            });
         }
     }
 

@@ -1,5 +1,7 @@
 package io.kadmos.http.common;
 
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -9,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Component;
+import org.springframework.util.AntPathMatcher;
+import org.springframework.util.PathMatcher;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 import io.kadmos.dht.id.Key;
@@ -23,7 +28,12 @@ import io.kadmos.problem.Problem;
 @Component
 public final class Routes {
 
+    private static final PathMatcher PATTERNS = new AntPathMatcher();
+
     private final SingletonSupplier<Set<String>> controllers;
+
+    /** Also has the paths of the actuator, if it shares the port. */
+    private final SingletonSupplier<List<String>> patterns;
 
     private final SingletonSupplier<List<KeyRoute>> keyRoutes;
 
@@ -36,9 +46,11 @@ public final class Routes {
     }
 
     Routes(ObjectProvider<FrontEnd> frontEnds,
-            @Qualifier("requestMappingHandlerMapping") ObjectProvider<RequestMappingHandlerMapping> mapping) {
+            @Qualifier("requestMappingHandlerMapping") ObjectProvider<RequestMappingHandlerMapping> mapping,
+            ObjectProvider<RequestMappingInfoHandlerMapping> all) {
         this.keyRoutes = SingletonSupplier.of(() -> frontEnds.stream().map(KeyRoute::new).toList());
         this.controllers = SingletonSupplier.of(() -> paths(mapping.getObject()));
+        this.patterns = SingletonSupplier.of(() -> all.stream().flatMap(each -> paths(each).stream()).toList());
     }
 
     /** The front end that serves a raw path. */
@@ -73,6 +85,19 @@ public final class Routes {
         return controllers.obtain().contains(rawPath) ? rawPath : null;
     }
 
+    /**
+     * Checks the raw path of a request that no front end serves.
+     *
+     * @throws Problem as the servlet of the path would, if no controller serves it either
+     */
+    public void requireController(HttpServletRequest request) {
+        String path = request.getRequestURI();
+        if (patterns.obtain().stream().noneMatch(pattern -> PATTERNS.match(pattern, path))) {
+            frontEnd(request.getServletPath() + "/").ifPresent(near -> near.paths().parse(path));
+            throw Problem.ofStatus(HttpServletResponse.SC_NOT_FOUND);
+        }
+    }
+
     private @Nullable KeyRoute keyRoute(String rawPath) {
         for (KeyRoute each : keyRoutes.obtain()) {
             if (rawPath.startsWith(each.prefix) || each.frontEnd.paths().isRoot(rawPath)) {
@@ -82,7 +107,7 @@ public final class Routes {
         return null;
     }
 
-    private static Set<String> paths(RequestMappingHandlerMapping mapping) {
+    private static Set<String> paths(RequestMappingInfoHandlerMapping mapping) {
         return mapping.getHandlerMethods().keySet().stream().flatMap(each -> each.getPatternValues().stream())
                 .collect(Collectors.toUnmodifiableSet());
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
+import io.kadmos.testing.FreePorts;
 
 final class TokenAuthorizationIT {
 
@@ -85,7 +86,7 @@ final class TokenAuthorizationIT {
             "DELETE, /kv/carts/2, 204", "GET, /kv/c%61rts%2Fnone, 404", "PATCH, /kv/carts/1, 415",
             "POST, /kv/log/1?add=1, 403",
             "GET, /kv/carts, 403", "PUT, /kv/Carts/1, 403", "GET, /kv//carts/1, 403", "DELETE, /kv/%20carts/1, 403",
-            "GET, /cluster, 403", "POST, /cluster/drain, 403", "POST, /cluster/import, 403", "GET, /nowhere, 403"})
+            "GET, /cluster, 403", "POST, /cluster/drain, 403", "POST, /cluster/import, 403", "GET, /nowhere, 404"})
     void doesForATokenWhatItsRulesAllow(String method, String path, int status) {
         assertThat(gateway.send(method, path, method.equals("PUT") ? "x" : "", SHOP).statusCode()).isEqualTo(status);
     }
@@ -115,6 +116,19 @@ final class TokenAuthorizationIT {
         assertThat(reply.body().lines().map(line -> line.replaceAll(".*\"status\":(\\d+).*", "$1")))
                 .containsExactly("201", "403", "403", "403");
         assertThat(reply.body()).doesNotContain("secret");
+    }
+
+    @Test
+    void metricsOnTheClientPortNeedAnAdministrator() {
+        TokenFile tokens = TokenFile.create();
+        int port = FreePorts.draw();
+        try (RunningGateway own = RunningGateway.start("--kadmos.http.auth.mode=token", "--server.port=" + port,
+                "--management.server.port=" + port, "--kadmos.http.auth.tokens-file=" + tokens.path())) {
+            assertThat(own.get("/actuator/prometheus", TokenFile.ADMIN).body()).contains("kadmos_");
+            assertThat(own.get("/actuator/prometheus", TokenFile.READER).statusCode()).isEqualTo(403);
+        } finally {
+            tokens.delete();
+        }
     }
 
     @Test
@@ -165,9 +179,21 @@ final class TokenAuthorizationIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"/kv?prefix=carts/, 400, /kv/", "/cluster/a-later-route, 404, no such path", "/demo, 404, no such path",
+            "/v1/kv/carts/7, 404, no such path"})
+    void givesEveryValidTokenTheSameErrorForAnUnknownRoute(String path, int status, String advice) {
+        HttpResponse<String> ofAdmin = gateway.get(path, OPS);
+        assertThat(ofAdmin.statusCode()).isEqualTo(status);
+        assertThat(List.of(gateway.get(path, SHOP).body(), gateway.get(path, MONITOR).body()))
+                .containsOnly(ofAdmin.body());
+        assertThat(ofAdmin.body()).contains(advice);
+        assertThat(gateway.get(path).statusCode()).isEqualTo(401);
+    }
+
+    @ParameterizedTest
     @CsvSource({"GET, /kv/payroll", "PUT, /kv/payroll", "DELETE, /kv/payroll", "GET, /cluster/export",
             "POST, /cluster/import", "POST, /cluster/drain", "POST, /cluster/recover", "GET, /cluster/damaged",
-            "POST, /cluster/damaged", "POST, /cluster/nodes/0/give-up", "GET, /cluster/a-later-route", "GET, /demo"})
+            "POST, /cluster/damaged", "POST, /cluster/nodes/0/give-up"})
     void letsAMonitorNeitherReadNorChange(String method, String path) {
         assertThat(gateway.send(method, path, "", MONITOR).statusCode()).isEqualTo(403);
     }
