@@ -96,8 +96,9 @@ final class TransactionIT {
             {'put':'x','value':null}                  | 400 | exactly one
             {'put':'x','value':'90'}                  | 400 | plain text belongs in
             {'put':'x','text':'1','ttl':null}         | 400 | must be a string
-            {'put':'x','txt':'1'}                     | 400 | other fields are: txt
-            {'Put':'x'}                               | 400 | other fields are: Put
+            {'put':'x','txt':'1'}                     | 400 | unknown field "txt"
+            {'put':'x','json':{}}                     | 400 | field "json"; a field must be one of: get, put,
+            {'Put':'x'}                               | 400 | unknown field "Put"
             {'get':'a/../b'}                          | 400 | segment
             {'put':'x','text':'1','ttl':'keep'}       | 409 | must exist
             {'put':'kept/x','text':'1','ttl':'1h'}    | 400 | keeps a history
@@ -117,7 +118,7 @@ final class TransactionIT {
         assertThat(json(run("{'if':[{'key':'a','ifMatch':'90'}]}"), 400).path("detail").asString())
                 .startsWith("if[0]: invalid value \"90\" for \"ifMatch\"");
         assertThat(json(run("{'if':[{'key':'a','ifmatch':'*'}]}"), 400).path("detail").asString())
-                .endsWith("other fields are: ifmatch");
+                .endsWith("unknown field \"ifmatch\"; a field must be one of: key, ifMatch, ifNoneMatch, lease");
     }
 
     @Test

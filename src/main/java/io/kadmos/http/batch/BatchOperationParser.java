@@ -78,7 +78,7 @@ final class BatchOperationParser {
         Optional<Key> delete = members.text("delete").map(keys::of);
         if (get.or(() -> put).or(() -> delete).isEmpty() || (get.isPresent() && put.or(() -> delete).isPresent())
                 || (put.isPresent() && delete.isPresent())) {
-            throw members.missing("an operation must have exactly one of \"get\", \"put\" and \"delete\"");
+            throw LineMembers.bad("an operation must have exactly one of \"get\", \"put\" and \"delete\"");
         }
         BatchOperation order = get.<BatchOperation>map(BatchOperation.Get::new)
                 .or(() -> put.map(key -> write(key, value(members), members)))

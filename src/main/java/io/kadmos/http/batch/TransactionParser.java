@@ -86,7 +86,7 @@ final class TransactionParser {
                 }
                 Key key = list.equals("if")
                         ? addComparison(LineMembers.readCondition(parser))
-                        : add(LineMembers.readOperation(parser), list.equals("then") ? then : otherwise);
+                        : add(LineMembers.readStep(parser), list.equals("then") ? then : otherwise);
                 requireWithinLimits(key, position);
                 return key;
             });
@@ -95,12 +95,12 @@ final class TransactionParser {
 
     private Key addComparison(LineMembers members) {
         Key key = members.text("key").map(operations::key)
-                .orElseThrow(() -> members.missing("a condition must have a \"key\""));
+                .orElseThrow(() -> LineMembers.bad("a condition must have a \"key\""));
         Optional<String> ifMatch = members.text("ifMatch");
         Optional<String> ifNoneMatch = members.text("ifNoneMatch");
         Optional<Lease> lease = members.text("lease").map(text -> Lease.parse("lease", text));
         if (ifMatch.isEmpty() && ifNoneMatch.isEmpty() && lease.isEmpty()) {
-            throw members.missing("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags, or"
+            throw LineMembers.bad("a condition must have \"ifMatch\" or \"ifNoneMatch\", which compare ETags, or"
                     + " \"lease\"");
         }
         members.requireNone();

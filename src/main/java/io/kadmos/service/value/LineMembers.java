@@ -3,10 +3,12 @@ package io.kadmos.service.value;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.Base64Variant;
 import tools.jackson.core.Base64Variant.PaddingReadBehaviour;
 import tools.jackson.core.Base64Variants;
@@ -29,6 +31,11 @@ public final class LineMembers {
     private static final String TIME_TO_LIVE = "ttl";
     private static final Set<String> NULLABLE_IN_OPERATIONS = Set.of("get", "put", "delete", VALUE, "text",
             "contentType", "contentEncoding");
+    private static final List<String> OF_STEPS = List.of("get", "put", "delete", VALUE, "text", "contentType",
+            "contentEncoding", TIME_TO_LIVE);
+    private static final List<String> OF_LINES = Stream
+            .concat(OF_STEPS.stream(), Stream.of("ifMatch", "ifNoneMatch", "idempotencyKey")).toList();
+    private static final List<String> OF_CONDITIONS = List.of("key", "ifMatch", "ifNoneMatch", "lease");
     /** The padding at the end may be missing. */
     private static final Base64Variant BASE64 = Base64Variants.MIME_NO_LINEFEEDS
             .withReadPadding(PaddingReadBehaviour.PADDING_ALLOWED);
@@ -39,12 +46,22 @@ public final class LineMembers {
     private LineMembers() {}
 
     /**
-     * Reads the operation at whose start a parser is.
+     * Reads the batch line at whose start a parser is.
      *
      * @throws Problem if a member is malformed
      */
     public static LineMembers readOperation(JsonParser parser) {
-        return readObject(parser, NULLABLE_IN_OPERATIONS);
+        return readObject(parser, OF_LINES, List.of());
+    }
+
+    /**
+     * Reads the operation of a transaction at whose start a parser is. It may have misplaced conditions and an
+     * idempotency key, so that the caller can say where they belong.
+     *
+     * @throws Problem if a member is malformed
+     */
+    public static LineMembers readStep(JsonParser parser) {
+        return readObject(parser, OF_STEPS, List.of("ifMatch", "ifNoneMatch", "lease", "idempotencyKey"));
     }
 
     /**
@@ -53,18 +70,21 @@ public final class LineMembers {
      * @throws Problem if a member is malformed or null
      */
     public static LineMembers readCondition(JsonParser parser) {
-        return readObject(parser, Set.of());
+        return readObject(parser, OF_CONDITIONS, List.of());
     }
 
-    private static LineMembers readObject(JsonParser parser, Set<String> nullable) {
+    private static LineMembers readObject(JsonParser parser, List<String> allowed, List<String> misplaced) {
         LineMembers read = new LineMembers();
         Set<String> seen = new HashSet<>();
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
+            if (!allowed.contains(name) && !misplaced.contains(name)) {
+                throw bad("unknown field \"" + name + "\"; a field must be one of: " + String.join(", ", allowed));
+            }
             if (!seen.add(name)) {
                 throw bad("\"" + name + "\" must appear only once");
             }
-            if (parser.nextToken() != JsonToken.VALUE_NULL || !nullable.contains(name)) {
+            if (parser.nextToken() != JsonToken.VALUE_NULL || !NULLABLE_IN_OPERATIONS.contains(name)) {
                 read.members.put(name, member(name, parser));
             }
         }
@@ -126,7 +146,7 @@ public final class LineMembers {
         byte[] value = (byte[]) members.remove(VALUE);
         Optional<String> text = text("text");
         if ((value != null) == isText) {
-            throw missing("a put must have exactly one of \"value\" (Base64) and \"text\"");
+            throw bad("a put must have exactly one of \"value\" (Base64) and \"text\"");
         }
         if (isText && !StandardCharsets.UTF_8.newEncoder().canEncode(text.orElseThrow())) {
             throw bad("\"text\" must be valid Unicode"); // half a character would become a question mark
@@ -137,21 +157,13 @@ public final class LineMembers {
     /**
      * Checks that all members were consumed.
      *
-     * @throws Problem that names the unknown members
+     * @throws Problem that names the other members
      */
     public void requireNone() {
         if (!members.isEmpty()) {
-            throw bad("unknown fields for this operation: " + names());
+            throw bad("this operation must not have these fields: "
+                    + members.keySet().stream().sorted().collect(Collectors.joining(", ")));
         }
-    }
-
-    /** The problem of a required field. It names the remaining fields, because one of them may be misspelled. */
-    public Problem missing(String detail) {
-        return bad(members.isEmpty() ? detail : detail + "; its other fields are: " + names());
-    }
-
-    private String names() {
-        return members.keySet().stream().sorted().collect(Collectors.joining(", "));
     }
 
     public static Problem bad(String detail) {
