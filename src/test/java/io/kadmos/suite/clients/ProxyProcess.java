@@ -35,8 +35,8 @@ record ProxyProcess(Process process, int port) implements AutoCloseable {
             ErrorLog apache.log
             """;
     /** The modules that Debian enables by default or for those in the manual, and those that the manual names. */
-    private static final List<String> APACHE_MODULES = List.of("mpm_event", "authz_core", "filter", "slotmem_shm",
-            "proxy", "proxy_http", "proxy_balancer", "lbmethod_byrequests", "deflate", "ssl");
+    private static final List<String> APACHE_MODULES = List.of("mpm_event", "authz_core", "filter", "setenvif",
+            "slotmem_shm", "proxy", "proxy_http", "proxy_balancer", "lbmethod_byrequests", "deflate", "ssl");
 
     static ProxyProcess caddy(Path directory, String configuration) throws IOException {
         int port = FreePorts.draw();
