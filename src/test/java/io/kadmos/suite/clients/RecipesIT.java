@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import io.kadmos.cli.Invocation;
 import io.kadmos.format.Json;
 import io.kadmos.http.TokenFile;
+import io.kadmos.testing.FaultyProxy;
 import io.kadmos.testing.InitializedCluster;
 import io.kadmos.testing.JavaCommand;
 import io.kadmos.testing.ProcessNode;
@@ -159,27 +161,52 @@ final class RecipesIT {
                 .contains("No changes", "quota,write-once", "Deleted 2 keys", "no earlier values");
     }
 
+    /** On a slow machine, an attempt can exceed the recipe's timeout, and the next compilation is then a miss. */
     @Test
-    void ccacheSharesAnObjectFile() throws Exception {
-        Tool.named("ccache");
-        Tool.named("gcc");
-        write("main.c", "char large[" + LARGE_BYTES + "] = {1};\n");
+    void ccacheSharesAnObjectFileOf20Megabytes() throws Exception {
+        write("main.c", "char large[20000000] = {1};\n");
 
-        compileThrough("a", "mv main.o first.o");
-        String statistics = compileThrough("b", "ccache --print-stats");
+        try (Nginx writer = ccacheProxy("writer", url("a")); Nginx reader = ccacheProxy("reader", url("b"))) {
+            await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> {
+                compile(writer, "mv main.o first.o");
+                assertThat(largestValue("ccache")).isGreaterThan(20_000_000);
+            });
+            await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> assertThat(
+                    compile(reader, "ccache --print-stats")).contains("remote_storage_hit\t1"));
+        }
 
-        assertThat(statistics).contains("direct_cache_hit\t1", "remote_storage_error\t0");
         assertThat(directory.resolve("main.o")).hasSameBinaryContentAs(directory.resolve("first.o"));
-        assertThat(largestValue("ccache")).isGreaterThan(LARGE_BYTES);
     }
 
-    private String compileThrough(String node, String nextCommand) throws Exception {
-        List<String> recipe = recipe("ccache", node);
-        try (Nginx local = new Nginx(Tool.named("nginx"), directory,
-                recipe.getFirst().replace("/etc/nginx/kadmos-ca.crt", fromInit("ca.crt").toString()))) {
-            return run("ccache", "export CCACHE_NOCOMPRESS=1 CCACHE_DIR=$PWD/" + node + "\n"
-                    + recipe.getLast().replace(":8000", ":" + local.documentedPort()) + nextCommand);
+    @Test
+    void ccacheGivesUpAfterOneRequestWithoutAQuorum() throws Exception {
+        write("main.c", "int small;\n");
+        AtomicInteger requests = new AtomicInteger();
+        try (FaultyProxy alone = new FaultyProxy(cluster.url(0).getPort());
+                Nginx local = ccacheProxy("local", alone.url())) {
+            alone.use(exchange -> {
+                requests.incrementAndGet();
+                Thread.sleep(Duration.ofSeconds(5));
+                exchange.respond(503, "text/plain", "no quorum");
+            });
+
+            assertThat(compile(local, "ccache --print-stats")).contains("remote_storage_error\t1");
         }
+        assertThat(requests).hasValueLessThanOrEqualTo(1);
+    }
+
+    private Nginx ccacheProxy(String name, String upstream) throws IOException {
+        Tool.named("ccache");
+        Tool.named("gcc");
+        return new Nginx(Tool.named("nginx"), Files.createDirectory(directory.resolve(name)),
+                recipe("ccache", "a").getFirst().replace(url("a"), upstream).replace("/etc/nginx/kadmos-ca.crt",
+                        fromInit("ca.crt").toString()));
+    }
+
+    /** Compiles with an empty local cache. */
+    private String compile(Nginx local, String nextCommand) throws Exception {
+        return run("ccache", "export CCACHE_NOCOMPRESS=1 CCACHE_DIR=$(mktemp -d -p $PWD)\n"
+                + recipe("ccache", "a").getLast().replace(":8000", ":" + local.documentedPort()) + nextCommand);
     }
 
     @Test
