@@ -102,7 +102,7 @@ class ThinLinkTest {
     }
 
     private static Scenario filled(int slotBits, int keys, int valueBytes) {
-        Scenario scenario = new Scenario(SimulationOptions.calm(1, 3).withSlotBits(slotBits));
+        Scenario scenario = new Scenario(SimulationOptions.calm(2, 3).withSlotBits(slotBits));
         fill(scenario, keys, valueBytes);
         return scenario;
     }
