@@ -24,6 +24,7 @@ import io.kadmos.dht.node.NodeStatus.Peer;
 import io.kadmos.dht.node.Placement;
 import io.kadmos.dht.node.ReadReport;
 import io.kadmos.dht.node.Readiness;
+import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
@@ -93,6 +94,12 @@ public final class ClusterService {
     /** A status for polling. Computing one scans all slots on the event loop, which slows down every write. */
     public NodeStatus recentStatus() {
         return recent.latest().orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.OVERLOADED));
+    }
+
+    /** False during a rolling upgrade, also while a node of the previous release is down, and if that is unknown. */
+    public boolean hasNoNodeOfPreviousRelease() {
+        return recent.latest().filter(status -> status.nodes().stream()
+                .noneMatch(peer -> peer.state() != NodeState.GONE && peer.release().startsWith("0.13."))).isPresent();
     }
 
     /** Whether this node has probably bootstrapped by mistake, and so lacks the keys of its former cluster. */

@@ -41,7 +41,6 @@ import io.kadmos.observability.EndedRequest;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestLines;
 import io.kadmos.observability.RequestTimers;
-import io.kadmos.service.CatchUpRecords;
 import io.kadmos.service.ClusterClock;
 import io.kadmos.service.ClusterService;
 import io.kadmos.service.KeyValueService;
@@ -114,11 +113,6 @@ class GatewayConfiguration {
     @Bean
     LockTickets lockTickets(Node node, NodeCalls calls, GatewaySettings settings) {
         return new LockTickets(node, calls, new ClusterClock(node), settings.requestDeadline());
-    }
-
-    @Bean
-    CatchUpRecords catchUpRecords(Node node, NodeCalls calls, GatewaySettings settings) {
-        return new CatchUpRecords(node, calls, settings.requestDeadline());
     }
 
     @Bean

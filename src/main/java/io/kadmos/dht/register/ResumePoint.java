@@ -45,14 +45,4 @@ public record ResumePoint(long position, Bytes cursor, long reached) {
     public ResumePoint advancedTo(Bytes next) {
         return new ResumePoint(position, KeyRange.max(cursor, next), reached);
     }
-
-    /** Whether both points belong to the same catch-up, so that their cursors are comparable. */
-    public boolean isInCatchUpOf(ResumePoint other) {
-        return position == other.position && reached == other.reached;
-    }
-
-    /** Whether this point is in the same catch-up as another, and has at least its progress. */
-    public boolean covers(ResumePoint other) {
-        return isInCatchUpOf(other) && KeyRange.compare(cursor, other.cursor) >= 0;
-    }
 }

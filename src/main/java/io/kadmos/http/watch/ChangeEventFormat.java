@@ -16,6 +16,7 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.KeyChange.Kind;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.http.common.KeyView;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
@@ -68,18 +69,18 @@ final class ChangeEventFormat {
     }
 
     /**
-     * The event IDs of this node's cluster.
+     * The event IDs of a stream that begins now.
      *
      * @throws Problem if the node has not joined a cluster yet
      */
-    ResumeToken ids() {
+    EventIds idsFor(WatchedKeys keys) {
         ResumeToken known = ids;
         if (known == null) {
             known = new ResumeToken(cluster.status().clusterId()
                     .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED)));
             ids = known;
         }
-        return known;
+        return new EventIds(known, MirrorPosition.scopeOf(keys), cluster::hasNoNodeOfPreviousRelease);
     }
 
     /** A message that only advances the resume position. */

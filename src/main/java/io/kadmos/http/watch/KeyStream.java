@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +21,6 @@ import io.kadmos.http.common.EventSources;
 import io.kadmos.http.common.KeyView;
 import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.CatchUpRecords;
 import io.kadmos.service.limits.Admission;
 
 /**
@@ -61,8 +59,8 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     /** What all streams share. */
     @Component
     record Parts(Watches follows, @Qualifier("streamingSubscribers") SubscriberQuota followers,
-            ChangeEventFormat messages,
-            Admission budget, WatchListener listener, Outages outages, CurrentKeys current, CatchUpRecords records) {}
+            ChangeEventFormat messages, Admission budget, WatchListener listener, Outages outages,
+            CurrentKeys current) {}
 
     /**
      * What a stream reports, and to whom.
@@ -78,18 +76,19 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         this.client = client;
         this.mirror = mirror;
         this.values = parts.messages().valuesFor(subject.principal());
-        this.ids = new EventIds(parts.messages().ids(), parts.records(), MirrorPosition.scopeOf(subject.keys()));
+        this.ids = parts.messages().idsFor(subject.keys());
         this.buffer = new SubscriberBuffer(parts.budget(), parts.listener()::folded);
         this.stall = new StallDetector(buffer::receivedPosition, parts.outages(), System::nanoTime);
     }
 
     /**
-     * Subscribes from a parsed event ID, and waits until the subscription is live.
+     * Subscribes from an event ID, and waits until the subscription is live.
      *
+     * @param position parsed from the ID
      * @throws Problem if that fails
      */
-    void begin(long since, Duration deadline) {
-        buffer.begin(parts.follows(), subject.keys(), ids.resume(since));
+    void begin(long position, String id, Duration deadline) {
+        buffer.begin(parts.follows(), subject.keys(), ids.resume(position, id));
         buffer.awaitLive(deadline);
     }
 
@@ -123,10 +122,9 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         while (mirror != null && mirror.after() != null && !buffer.hasEnded()) {
             long beganNanos = System.nanoTime();
             MirrorPosition before = mirror;
-            String changes = ids.advanceTo(buffer.position(), buffer::nextPoints);
-            mirror = before.after(
-                    parts.current().sendPage(subject, client, mirror.after(), name -> before.after(name).id(changes),
-                            out));
+            ResumePoint changes = buffer.position();
+            mirror = before.after(parts.current().sendPage(subject, client, mirror.after(),
+                    name -> ids.of(changes, before.after(name)), out));
             values.listed();
             requirePermissions();
             if (mirror.after() == null) {
@@ -154,18 +152,8 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         }
     }
 
-    private String id(ResumePoint point) throws InterruptedException {
-        return withMirror(ids.advanceTo(point, buffer::nextPoints));
-    }
-
-    /** The ID of a change that was taken together with others. */
-    private String id(KeyChange change, List<KeyChange> taken) throws InterruptedException {
-        return withMirror(ids.advanceTo(change.point(), most -> Stream.concat(taken.stream().map(KeyChange::point),
-                buffer.nextPoints(most).stream()).limit(most).toList()));
-    }
-
-    private String withMirror(String ofChanges) {
-        return mirror == null ? ofChanges : mirror.id(ofChanges);
+    private String id(ResumePoint point) {
+        return ids.of(point, mirror);
     }
 
     private void sendChanges(EventStreamWriter out) throws IOException, InterruptedException {
@@ -181,7 +169,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
                 return;
             } else if (System.nanoTime() - writtenNanos >= HEARTBEAT.toNanos()) {
                 requirePermissions();
-                out.write(ChangeEventFormat.position(withMirror(ids.advanceWhileIdle(buffer.position()))));
+                out.write(ChangeEventFormat.position(id(buffer.position())));
                 writtenNanos = System.nanoTime();
             }
         }
@@ -219,7 +207,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         } else if (!changes.isEmpty()) {
             ByteArrayOutputStream events = new ByteArrayOutputStream();
             for (KeyChange change : changes) {
-                events.writeBytes(parts.messages().of(change, id(change, changes)));
+                events.writeBytes(parts.messages().of(change, id(change.point())));
             }
             requirePermissions();
             out.write(events.toByteArray());
@@ -242,7 +230,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
             requireProgress(); // without a quorum, each read takes a whole deadline
             Optional<KeyChange> event = values.eventOf(change);
             if (event.isPresent()) {
-                sendWithValue(out, event.get(), id(change, changes));
+                sendWithValue(out, event.get(), id(change.point()));
                 parts.listener().sent(change.kind());
             } else {
                 parts.listener().folded();

@@ -7,7 +7,6 @@ import java.util.SequencedMap;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.KeyChange;
-import io.kadmos.dht.register.ResumePoint;
 import io.kadmos.dht.register.Subscriber;
 import io.kadmos.service.limits.MemoryBudget;
 
@@ -62,11 +61,6 @@ final class PendingChanges {
             first.add(changes.pollFirstEntry().getValue());
         }
         return first;
-    }
-
-    /** The resume points of up to {@code most} changes, which stay pending. */
-    List<ResumePoint> nextPoints(int most) {
-        return changes.values().stream().limit(most).map(KeyChange::point).toList();
     }
 
     /** Releases the memory of the changes that were sent. */

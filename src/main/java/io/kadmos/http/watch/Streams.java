@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -70,30 +71,29 @@ public final class Streams {
     private void resumeOrReset(WatchQuery query, WatchedKeys followed,
             Function<@Nullable MirrorPosition, KeyStream> streams, Exchange exchange) throws IOException {
         MirrorPosition start = query.wantsInitial() ? MirrorPosition.start(followed) : null;
-        MirrorPosition resumed = start == null ? null : query.since().flatMap(MirrorPosition::parse).orElse(null);
-        long since = resumed != null
-                ? resumed.changes()
-                : query.since().map(ResumeToken::parse).orElse(WatchHandle.NOW);
+        Optional<String> position = query.since().map(EventIds::withoutProgress);
+        MirrorPosition resumed = start == null ? null : position.flatMap(MirrorPosition::parse).orElse(null);
+        long since = resumed != null ? resumed.changes() : position.map(ResumeToken::parse).orElse(WatchHandle.NOW);
         try {
             if (start != null && query.since().isPresent() && (resumed == null || resumed.scope() != start.scope())) {
                 throw new Problem(Kind.TOO_OLD, "the event ID was issued for other keys");
             }
-            begin(streams.apply(resumed != null ? resumed : start), since, exchange);
+            begin(streams.apply(resumed != null ? resumed : start), since, query.since().orElse(""), exchange);
         } catch (Problem problem) {
             if (problem.kind() != Kind.TOO_OLD || !(query.wantsReset() || query.wantsInitial())) {
                 throw problem;
             }
             KeyStream fresh = streams.apply(start);
             fresh.announceReset();
-            begin(fresh, WatchHandle.NOW, exchange);
+            begin(fresh, WatchHandle.NOW, "", exchange);
         }
     }
 
-    private void begin(KeyStream stream, long since, Exchange exchange) throws IOException {
+    private void begin(KeyStream stream, long position, String id, Exchange exchange) throws IOException {
         parts.followers().enter(stream);
         boolean hasBegun = false;
         try {
-            stream.begin(since, deadline);
+            stream.begin(position, id, deadline);
             exchange.response().setHeader("Kadmos-Heartbeat", Long.toString(KeyStream.HEARTBEAT.toSeconds()));
             EventStreamWriter.start(exchange.request(), exchange.response(), stream);
             hasBegun = true;

@@ -156,11 +156,6 @@ final class SubscriberBuffer implements Subscriber {
         return pending == null ? List.of() : pending.take(most);
     }
 
-    /** The resume points of the next changes that {@link #take} would return. */
-    synchronized List<ResumePoint> nextPoints(int most) {
-        return pending == null ? List.of() : pending.nextPoints(most);
-    }
-
     /** The client has been sent what was taken. */
     synchronized void sent(KeyChange last) {
         position = last.point();

@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,8 +36,9 @@ import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 import io.kadmos.testing.Tool;
 
-/** Tests streams that are cut again and again, on two nodes of this version and one of the last release. */
+/** Tests streams that are cut again and again, before and after the last of three nodes is upgraded. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CutStreamsIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -47,6 +51,7 @@ final class CutStreamsIT {
     private static ProcessCluster cluster;
     private static List<ProcessNode> current;
     private static ProcessNode released;
+    private static boolean isUpgraded;
 
     private final long seed = Long.getLong("cuts.seed", new Random().nextLong());
     private final Random random = new Random(seed);
@@ -80,7 +85,9 @@ final class CutStreamsIT {
 
     @ParameterizedTest
     @CsvSource({"watch/, ''", "mirror/, &initial&values"})
-    void theCopyBecomesExactWithinTwiceTheStreamsThatTheMissedEventsFill(String prefix, String options) {
+    void theCopyBecomesExactWithinTwiceTheStreamsThatTheMissedEventsFill(String prefix, String options)
+            throws Exception {
+        finishUpgrade();
         String path = "/kv/?follow&prefix=" + prefix + options;
         if (options.isEmpty()) {
             read(current.getFirst(), path, 0, () -> false);
@@ -90,6 +97,15 @@ final class CutStreamsIT {
 
         write(keys(prefix).stream().collect(Collectors.toMap(key -> key, _ -> random.nextInt(4) == 0 ? 2 : DELETED)));
         catchUpBesideAWriter(path, prefix, 2);
+    }
+
+    private static void finishUpgrade() throws Exception {
+        if (!isUpgraded) {
+            released.kill();
+            released.start();
+            released.awaitReady();
+            isUpgraded = true;
+        }
     }
 
     /** The writer stops when the missed changes have arrived. Its own changes count as missed. */
@@ -134,6 +150,7 @@ final class CutStreamsIT {
         return 2 * (int) Math.ceil(missedEvents / cuts.stream().mapToInt(cut -> cut).average().orElse(MIN_CUT)) + 5;
     }
 
+    @Order(1)
     @ParameterizedTest
     @CsvSource({"mixed-watch/, ''", "mixed-mirror/, &initial"})
     void bothVersionsResumeTheIdsOfTheOtherAndSkipNoChange(String prefix, String options) {
@@ -143,9 +160,10 @@ final class CutStreamsIT {
         write(keys.stream().collect(Collectors.toMap(key -> key, _ -> 1)));
 
         read(current.getFirst(), path, 100, () -> false);
-        assertThat(ResumeToken.refersToRecord(ResumeToken.parse("1" + id.substring(1, 18)))).as(id).isTrue();
         write(Map.of(keys.getFirst(), DELETED));
-        read(released, path, Integer.MAX_VALUE, () -> isExact(path));
+        read(released, path, 100, () -> false);
+        write(Map.of(keys.get(1), DELETED));
+        read(current.getLast(), path, Integer.MAX_VALUE, () -> isExact(path));
 
         assertThat(copy).isEqualTo(sizes);
     }

@@ -1,79 +1,68 @@
 package io.kadmos.http.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.dht.register.FailureCause;
-import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.ResumePoint;
-import io.kadmos.problem.Outcomes;
-import io.kadmos.problem.Problem;
-import io.kadmos.service.CatchUpStore;
 
-/** Tests event IDs while catch-up records cannot be read or written. */
 final class EventIdsTest {
 
-    private static final long POSITION = 1_800_000_000_000L << 16;
-    private static final int KEYS = 1_000;
+    private static final ResumeToken TOKENS = new ResumeToken(Id.parse("973685d6bcc604da95c97dff96ad2031f74c63f0"));
+    private static final String PLAIN = "1-01a212345431b5b8";
+    private static final long POSITION = ResumeToken.parse(PLAIN);
 
-    private final ResumeToken tokens = new ResumeToken(Id.ofKey(new byte[]{1}));
-    private final FailingStore records = new FailingStore();
-    private final EventIds ids = new EventIds(tokens, records, 0);
-    private final long ofRecord = ResumeToken.recordNumber(POSITION, new Random(1)) + 1;
+    private final EventIds ids = new EventIds(TOKENS, 7, () -> true);
 
+    private static ResumePoint after(String key) {
+        return new ResumePoint(POSITION, KeyRange.justAfter(Key.of(key)), POSITION + 1);
+    }
+
+    /** Nodes of the next version resume the IDs of this one. */
     @Test
-    void repeatsTheCatchUpWhenItsRecordIsCorrupt() {
-        records.problem = Outcomes.notApplied(new FailureCause.CorruptKey(Key.of("\0p"), List.of(), List.of()));
+    void formOfTheProgressNeverChanges() {
+        assertThat(ids.of(after("ab"), null)).isEqualTo(PLAIN + ".01a212345431b5b900000007YWIA");
+        assertThat(ids.of(ResumePoint.at(POSITION), null)).isEqualTo(PLAIN);
+    }
 
-        ResumePoint resumed = ids.resume(ofRecord);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 509, 510, 511, 512})
+    void resumesACatchUpAfterAKeyOfAnyLength(int length) {
+        String key = "?".repeat(length);
+        MirrorPosition mirror = new MirrorPosition(POSITION, 7, key);
 
-        assertThat(resumed.hasProgress()).isFalse();
-        assertThat(resumed.position()).isPositive().isLessThan(POSITION);
+        String id = ids.of(after(key), mirror);
+
+        assertThat(id).matches("[\\w.-]{1,1500}");
+        assertThat(MirrorPosition.parse(EventIds.withoutProgress(id))).contains(mirror);
+        assertThat(ids.resume(POSITION, id)).isEqualTo(after(key));
     }
 
     @Test
-    void rejectsAnIdWhileItsRecordMayBelongToAnotherCluster() {
-        assertThatThrownBy(() -> ids.resume(ofRecord)).isSameAs(records.problem);
+    void aTruncatedIdIsRejectedOrResumesEarlier() {
+        String id = ids.of(after("users/42"), null);
+
+        for (int end = PLAIN.length() + 1; end < id.length(); end++) {
+            String truncated = id.substring(0, end);
+            assertThat(EventIds.withoutProgress(truncated)).isIn(PLAIN, truncated);
+            assertThat(KeyRange.compare(ids.resume(POSITION, truncated).cursor(), after("users/42").cursor()))
+                    .isNegative();
+        }
     }
 
     @Test
-    void sendsThePositionAndRarelyRetriesWhileNoRecordCanBeStored() throws InterruptedException {
-        List<ResumePoint> points = IntStream.range(KEYS, 2 * KEYS)
-                .mapToObj(i -> new ResumePoint(POSITION, KeyRange.justAfter(Key.of("k" + i)), POSITION + 1)).toList();
-
-        for (int i = 0; i < KEYS; i++) {
-            List<ResumePoint> rest = points.subList(i + 1, KEYS);
-            assertThat(ids.advanceTo(points.get(i), most -> rest.stream().limit(most).toList()))
-                    .isEqualTo(tokens.of(POSITION));
-        }
-
-        assertThat(records.writes).isBetween(1, 10);
+    void ignoresTheProgressInOtherKeys() {
+        assertThat(new EventIds(TOKENS, 8, () -> true).resume(POSITION, ids.of(after("a"), null)))
+                .isEqualTo(ResumePoint.at(POSITION));
     }
 
-    private static final class FailingStore implements CatchUpStore {
-
-        private Problem problem = Outcomes.notApplied(NotApplied.Reason.TIMED_OUT);
-        private int writes;
-
-        @Override
-        public boolean tryCreate(long number, Bytes content) {
-            writes++;
-            return false;
-        }
-
-        @Override
-        public Optional<Bytes> read(long number) {
-            throw problem;
-        }
+    @Test
+    void sendsOnlyThePositionWhileANodeWouldRejectTheProgress() {
+        assertThat(new EventIds(TOKENS, 7, () -> false).of(after("a"), null)).isEqualTo(PLAIN);
     }
 }

@@ -116,8 +116,11 @@ final class InitialKeysIT {
             assertThat(same.next().key()).isEqualTo("cut/30");
             assertThat(wider.next().key()).isEqualTo("cut/10");
         }
-        String withoutRecord = ResumeToken.ofRecord(ResumeToken.parse(id) ^ ResumeToken.POINTS, 0);
-        assertThat(node.get("/kv/?prefix=cut/&follow&since=" + withoutRecord).statusCode()).isEqualTo(410);
+        String ofOtherCluster = id.substring(0, 17) + (id.charAt(17) == '0' ? '1' : '0') + id.substring(18);
+        for (String unknown : List.of(ofOtherCluster, id.replace(".0", ".7"))) {
+            assertThat(node.get("/kv/?prefix=cut/&follow&since=" + unknown).statusCode()).as(unknown).isEqualTo(410);
+        }
+        assertThat(node.get("/kv/?prefix=cut/&follow&since=" + id + "_".repeat(700)).statusCode()).isEqualTo(400);
     }
 
     private static String lastIdAfterSync(String path) throws IOException {

@@ -4,20 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Random;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.KeyRange;
-import io.kadmos.dht.register.ResumePoint;
 import io.kadmos.problem.Problem;
 
 final class ResumeTokenTest {
@@ -31,46 +23,10 @@ final class ResumeTokenTest {
     void roundsDownByAboutASecondAtMostAndOnlyOnce(long position) {
         String id = OURS.of(position);
         long resumed = ResumeToken.parse(id);
-        assertThat(id).as("the format that 0.2.0 requires").matches("1-[0-9a-f]{16}");
+        assertThat(id).matches("1-[0-9a-f]{16}");
         assertThat(resumed).isBetween(position - HybridClock.span(Duration.ofMillis(1_024)), position);
         assertThat(OURS.of(resumed)).isEqualTo(id);
         assertThat(OURS.isForeign(resumed)).isFalse();
-    }
-
-    @RepeatedTest(20)
-    void anOlderNodeTakesTheIdOfARecordForAnEarlierPosition() {
-        Random random = new Random();
-        long position = POSITION + random.nextInt();
-        int index = random.nextInt(ResumeToken.POINTS);
-
-        long id = ResumeToken.parse(ResumeToken.ofRecord(ResumeToken.recordNumber(position, random), index));
-
-        assertThat(id).isBetween(position - HybridClock.span(Duration.ofMillis(5_120)), position);
-        assertThat(OURS.isForeign(id)).isFalse();
-        assertThat(ResumeToken.refersToRecord(id)).isTrue();
-        assertThat(ResumeToken.indexOf(id)).isEqualTo(index);
-        assertThat(ResumeToken.refersToRecord(ResumeToken.parse(OURS.of(position)))).isFalse();
-    }
-
-    /** Nodes of later versions read the records of this one. */
-    @Test
-    void encodingOfARecordNeverChanges() {
-        Checkpoints points = new Checkpoints(1, List.of(pointAfter("ab"), pointAfter("ac")));
-
-        assertThat(HexFormat.of().formatHex(points.encode().array())).isEqualTo("00000001" + "0000000000000002"
-                + "0000000000000003" + "00000003616200" + "000100026300");
-        assertThat(Checkpoints.decode(points.encode())).isEqualTo(points);
-    }
-
-    @Test
-    void aRecordOfLongKeysHasTheFirstPointsThatFit() {
-        List<ResumePoint> points = IntStream.range(10, 99).mapToObj(i -> pointAfter(i + "k".repeat(510))).toList();
-
-        assertThat(Checkpoints.decode(new Checkpoints(1, points).encode()).points()).isEqualTo(points.subList(0, 7));
-    }
-
-    private static ResumePoint pointAfter(String key) {
-        return new ResumePoint(2, KeyRange.justAfter(Key.of(key)), 3);
     }
 
     @Test
@@ -86,7 +42,7 @@ final class ResumeTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1-01a2123456780000", "1-01a2123456780003", "1-01a212345678ffff"})
-    void acceptsTheUntaggedIdsOfVersion020(String id) {
+    void acceptsTheUntaggedIdsOfEarlierVersions(String id) {
         assertThat(OURS.isForeign(ResumeToken.parse(id))).isFalse();
     }
 

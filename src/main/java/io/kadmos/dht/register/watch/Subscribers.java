@@ -79,8 +79,8 @@ public final class Subscribers {
             subscription.end(End.TOO_MANY);
             return;
         }
-        if (subscription.since() != WatchHandle.NOW
-                && (isForgotten(subscription.since()) || isAhead(subscription.since()))) {
+        if (subscription.since() != WatchHandle.NOW && (isForgotten(subscription.since())
+                || isAhead(Math.max(subscription.since(), subscription.point().reached())))) {
             subscription.end(End.TOO_OLD);
             return;
         }
