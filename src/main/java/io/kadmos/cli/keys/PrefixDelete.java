@@ -1,19 +1,16 @@
 package io.kadmos.cli.keys;
 
-import java.io.BufferedReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Sizes;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.BatchLines;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.KeyListing;
 import io.kadmos.client.internal.Nodes;
@@ -23,14 +20,13 @@ import io.kadmos.format.Json;
 /** Deletes all keys with a prefix in batches, after a preview and a confirmation. */
 final class PrefixDelete {
 
-    private static final String LINES = "application/x-ndjson";
+    /** The default limit of a node. */
+    private static final int BATCH_KEYS = 1_000;
 
     private final Nodes nodes;
     private final Terminal terminal;
     private final String prefix;
     private final KeyBounds bounds;
-    /** The node's default limit, unless it has rejected a batch of that size. */
-    private int batchKeys = 1_000;
     private long keys;
     private long bytes;
     private long deleted;
@@ -79,7 +75,7 @@ final class PrefixDelete {
             if (!isPastBound(entry.text("key"))) {
                 batch.add(entry.text("key"));
             }
-            if (batch.size() >= batchKeys) {
+            if (batch.size() >= BATCH_KEYS) {
                 delete(batch);
                 batch.clear();
                 terminal.progress(Math.min(1, (double) deleted / keys), deleted + " keys deleted");
@@ -94,39 +90,16 @@ final class PrefixDelete {
         return before != null && Arrays.compareUnsigned(Request.utf8(key), Request.utf8(before)) >= 0;
     }
 
-    /**
-     * A key that fails in the batch gets a request of its own, with the usual retries and error message. All deletes of
-     * a key have the same idempotency key, so that a delayed copy cannot delete a later value.
-     */
+    /** All deletes of a key have the same idempotency key, so that a delayed copy cannot delete a later value. */
     private void delete(List<String> batch) {
-        if (batch.isEmpty()) {
-            return;
-        }
         String idempotencyKey = UUID.randomUUID().toString();
-        byte[] body = batch.stream()
-                .map(key -> new Json().put("delete", key).put("idempotencyKey", idempotencyKey) + "\n")
-                .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8);
-        Request request = new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body));
         Set<String> remaining = new LinkedHashSet<>(batch);
-        boolean fits = nodes.send(request.withIdempotencyKeys().slow(),
-                response -> {
-                    if (response.status() == 413) { // the node's limit is below the default
-                        return false;
+        BatchLines.send(nodes, batch, key -> new Json().put("delete", key).put("idempotencyKey", idempotencyKey),
+                (key, result) -> {
+                    if (result.number("status") == 204 && remaining.remove(key)) {
+                        deleted++;
                     }
-                    BufferedReader results = response.lines(LINES);
-                    for (String key : batch) {
-                        String line = results.readLine();
-                        if (line != null && response.parse(line).number("status") == 204 && remaining.remove(key)) {
-                            deleted++;
-                        }
-                    }
-                    return true;
                 });
-        if (!fits && batch.size() > 1) {
-            batchKeys = Math.min(batchKeys, Math.ceilDiv(batch.size(), 2));
-            batch.stream().gather(Gatherers.windowFixed(batchKeys)).forEach(this::delete);
-            return;
-        }
         for (String key : remaining) {
             nodes.send(Request.ofKey("DELETE", key).header("Idempotency-Key", idempotencyKey).withIdempotencyKeys(),
                     response -> response.confirmedBy("Kadmos-Replicas").status());

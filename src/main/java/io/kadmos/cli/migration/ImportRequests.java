@@ -1,11 +1,8 @@
 package io.kadmos.cli.migration;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -15,10 +12,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.client.internal.BatchLines;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
@@ -34,7 +31,6 @@ record ImportRequests(Nodes nodes) {
     /** A batch of twice this size still passes a proxy's usual limit of 1 MiB, also in Base64. */
     static final int BATCH_BYTES = 256 << 10;
 
-    private static final String LINES = "application/x-ndjson";
     /** The statuses that concern one key. Any other error ends the import. */
     private static final Set<Integer> OF_KEY = Set.of(201, 204, 400, 403, 409, 412, 413);
 
@@ -129,29 +125,8 @@ record ImportRequests(Nodes nodes) {
         List<Integer> small = IntStream.range(0, entries.size())
                 .filter(index -> entries.get(index).value().length <= BATCH_BYTES).boxed().toList();
         Map<Integer, T> results = new HashMap<>();
-        Deque<List<Integer>> batches = new ArrayDeque<>(small.isEmpty() ? List.of() : List.of(small));
-        while (!batches.isEmpty()) {
-            List<Integer> batch = batches.pop();
-            byte[] body = Request.utf8(
-                    batch.stream().map(index -> lineOf.apply(entries.get(index)) + "\n").collect(Collectors.joining()));
-            Request request = new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body));
-            boolean isTooLarge = nodes.send(request.withIdempotencyKeys().slow(), response -> {
-                if (response.status() == 413) { // the node's limits are below the defaults
-                    return true;
-                }
-                BufferedReader lines = response.lines(LINES);
-                for (int index : batch) {
-                    Optional.ofNullable(lines.readLine())
-                            .flatMap(line -> resultOf.apply(entries.get(index), response.parse(line)))
-                            .ifPresent(result -> results.putIfAbsent(index, result));
-                }
-                return false;
-            });
-            if (isTooLarge && batch.size() > 1) {
-                batches.push(batch.subList(batch.size() / 2, batch.size()));
-                batches.push(batch.subList(0, batch.size() / 2));
-            }
-        }
+        BatchLines.send(nodes, small, index -> lineOf.apply(entries.get(index)), (index, line) -> resultOf
+                .apply(entries.get(index), line).ifPresent(result -> results.putIfAbsent(index, result)));
         return IntStream.range(0, entries.size())
                 .mapToObj(index -> results.computeIfAbsent(index, _ -> alone.apply(entries.get(index)))).toList();
     }

@@ -1,6 +1,5 @@
 package io.kadmos.cli.sync;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLConnection;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.sync.SyncSide.Change;
+import io.kadmos.client.internal.BatchLines;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
@@ -39,7 +39,6 @@ final class PrefixWriter {
 
     /** A transaction takes many round trips, so several run at a time. */
     private static final int MAX_CONCURRENT_TRANSACTIONS = 4;
-    private static final String LINES = "application/x-ndjson";
     private static final Pattern OPERATION = Pattern.compile("(?:then|if)\\[(\\d{1,3})]");
     /** The formats of configuration and of the web that the JDK does not know, or gets wrong. */
     private static final Map<String, String> TYPES = Map.ofEntries(Map.entry("yaml", "application/yaml"),
@@ -213,26 +212,13 @@ final class PrefixWriter {
         }
     }
 
-    /** A line that fails gets a request of its own, with the usual retries and error message. */
     private void writeBatch(List<Change> batch) {
-        StringBuilder lines = new StringBuilder();
-        for (Change change : batch) {
-            lines.append(operation(change).putAll(condition(change)).put("idempotencyKey", idempotencyKey))
-                    .append('\n');
-        }
-        nodes.send(new Request("POST", "/kv/").header("Content-Type", LINES).withIdempotencyKeys().slow()
-                .body(Request.Body.of(Request.utf8(lines.toString()))), response -> {
-                    if (response.status() == 413) { // the node's limit is below the default
-                        return false;
+        BatchLines.send(nodes, batch,
+                change -> operation(change).putAll(condition(change)).put("idempotencyKey", idempotencyKey),
+                (change, result) -> {
+                    if (result.number("status") / 100 == 2) {
+                        versions.put(change.name(), result.text("etag"));
                     }
-                    BufferedReader results = response.lines(LINES);
-                    for (Change change : batch) {
-                        Json result = response.parse(Objects.requireNonNullElse(results.readLine(), "{}"));
-                        if (result.number("status") / 100 == 2) {
-                            versions.put(change.name(), result.text("etag"));
-                        }
-                    }
-                    return true;
                 });
         for (Change change : batch) {
             if (!versions.containsKey(change.name())) {

@@ -1,7 +1,6 @@
 package io.kadmos.client;
 
 import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.Operation.Result;
+import io.kadmos.client.internal.BatchLines;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Deadline;
 import io.kadmos.client.internal.Nodes;
@@ -27,7 +27,6 @@ import io.kadmos.format.Json;
  */
 final class Batch {
 
-    private static final String LINES = "application/x-ndjson";
     private static final int MAX_OPERATIONS = 1000;
     /** No more than a proxy allows by default. A single operation may be larger. */
     private static final int MAX_BYTES = 1 << 20;
@@ -102,9 +101,7 @@ final class Batch {
         }
         isUnanswered = true;
         sent = lines.stream().filter(line -> line.answer == null).limit(maxSent).toList();
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        sent.forEach(line -> body.writeBytes(line.text));
-        return new Request("POST", "/kv/").header("Content-Type", LINES).body(Request.Body.of(body.toByteArray()));
+        return BatchLines.request(sent.stream().map(line -> line.text).toList());
     }
 
     private boolean read(Response response, Deadline window) throws IOException {
@@ -113,7 +110,7 @@ final class Batch {
             isUnanswered = false;
             return false;
         }
-        BufferedReader answers = response.lines(LINES);
+        BufferedReader answers = response.lines(BatchLines.TYPE);
         String reason = null;
         int worst = 0;
         for (Line line : sent) {
@@ -154,8 +151,8 @@ final class Batch {
 
         Line(Operation operation) {
             this.operation = operation;
-            this.text = Request.utf8(operation.line()
-                    .put("idempotencyKey", operation.isWrite() ? UUID.randomUUID().toString() : null) + "\n");
+            this.text = BatchLines.encode(operation.line()
+                    .put("idempotencyKey", operation.isWrite() ? UUID.randomUUID().toString() : null));
         }
 
         Result result(Nodes nodes) {
