@@ -13,7 +13,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $value }} slots have no quorum, so their keys cannot be read or written.'
+          summary: 'Slots without a quorum, whose keys cannot be read or written: {{ $value }}.'
           description: Restart the nodes that /cluster/nodes lists as suspect. If their disks are permanently lost, see POST /cluster/recover.
           runbook_url: docs/troubleshooting.md#kadmosslotswithoutquorum
       - alert: KadmosSlotsUnderReplicated
@@ -23,7 +23,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} slots are under-replicated.'
+          summary: 'Under-replicated slots: {{ $value }}.'
           description: A node is down, or there are too few nodes. An unresponsive replica is replaced after kadmos.replication.replace-after if another node is available.
           runbook_url: docs/troubleshooting.md#kadmosslotsunderreplicated
       - alert: KadmosZonesUnprotected
@@ -33,7 +33,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The loss of one zone could leave {{ $value }} slots without a quorum.'
+          summary: 'Slots that could lose their quorum with one zone: {{ $value }}.'
           description: There are too few zones, a node has no zone, or placement is not balanced. The member placement.warning of /cluster names the cause.
           runbook_url: docs/troubleshooting.md#kadmoszonesunprotected
       - alert: KadmosDamagedRecords
@@ -150,7 +150,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} pairs of live nodes cannot reach each other.'
+          summary: 'Pairs of live nodes that cannot reach each other: {{ $value }}.'
           description: The member brokenLinks of /cluster names the nodes. Check that UDP traffic passes between them in both directions.
           runbook_url: docs/troubleshooting.md#kadmosbrokenlink
       - alert: KadmosWrongSecret
@@ -188,7 +188,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} nodes are not responding.'
+          summary: 'Nodes that are not responding: {{ $value }}.'
           description: /cluster/nodes lists them as suspect.
           runbook_url: docs/troubleshooting.md#kadmosnodesilent
       - alert: KadmosBug

@@ -20,7 +20,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos}
             exp_annotations:
-              summary: '12 slots have no quorum, so their keys cannot be read or written.'
+              summary: 'Slots without a quorum, whose keys cannot be read or written: 12.'
               description: Restart the nodes that /cluster/nodes lists as suspect. If their disks are permanently lost, see POST /cluster/recover.
               runbook_url: docs/troubleshooting.md#kadmosslotswithoutquorum
 
@@ -99,7 +99,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: 'The loss of one zone could leave 2048 slots without a quorum.'
+              summary: 'Slots that could lose their quorum with one zone: 2048.'
               description: There are too few zones, a node has no zone, or placement is not balanced. The member placement.warning of /cluster names the cause.
               runbook_url: docs/troubleshooting.md#kadmoszonesunprotected
       - eval_time: 1m
@@ -109,7 +109,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: '2 pairs of live nodes cannot reach each other.'
+              summary: 'Pairs of live nodes that cannot reach each other: 2.'
               description: The member brokenLinks of /cluster names the nodes. Check that UDP traffic passes between them in both directions.
               runbook_url: docs/troubleshooting.md#kadmosbrokenlink
 
@@ -128,7 +128,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: '300 slots are under-replicated.'
+              summary: 'Under-replicated slots: 300.'
               description: A node is down, or there are too few nodes. An unresponsive replica is replaced after kadmos.replication.replace-after if another node is available.
               runbook_url: docs/troubleshooting.md#kadmosslotsunderreplicated
       - eval_time: 13m
@@ -136,7 +136,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: '1 nodes are not responding.'
+              summary: 'Nodes that are not responding: 1.'
               description: /cluster/nodes lists them as suspect.
               runbook_url: docs/troubleshooting.md#kadmosnodesilent
 

@@ -3,6 +3,7 @@ package io.kadmos.access;
 import java.util.List;
 
 import io.kadmos.access.issuer.Issuer;
+import io.kadmos.dht.text.Counts;
 
 /**
  * The content of the tokens file. Immutable: a reload replaces all of it at once.
@@ -73,7 +74,7 @@ public final class AccessTokens {
     /** For the log: the number of tokens. */
     @Override
     public String toString() {
-        return tokens.size() + (tokens.size() == 1 ? " token" : " tokens")
+        return Counts.of(tokens.size(), "token")
                 + (identities.isEmpty() ? "" : ", identities: " + identities.size());
     }
 }

@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.dht.text.Counts;
+
 /** Writes audit lines as JSON on its own thread. A full queue drops lines instead of blocking requests. Thread-safe. */
 public final class AuditLog implements AutoCloseable {
 
@@ -126,7 +128,7 @@ public final class AuditLog implements AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("{} audit lines were not written before the shutdown", thread.shutdownNow().size());
+                LOG.warn("the shutdown has dropped {}", Counts.of(thread.shutdownNow().size(), "audit line"));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.node.Readiness;
+import io.kadmos.dht.text.Counts;
 
 /**
  * A cluster in one process. Each node has its own UDP socket, event loop and data directory, behaves as it would in a
@@ -34,7 +35,7 @@ public final class Demo implements AutoCloseable {
 
     /** Starts the nodes and logs their progress. Returns when all are ready. After a failure, no node runs. */
     public void run() {
-        LOG.info("starting {} nodes in this process, data under {}", layout.nodes(), layout.directory());
+        LOG.info("starting {} in this process, data under {}", Counts.of(layout.nodes(), "node"), layout.directory());
         if (layout.nodes() > layout.options().nodes().orElse(layout.nodes())) {
             LOG.info("that is more than --nodes, because every existing node may hold data; for fewer nodes, drain"
                     + " some, or remove {} and with it all keys", layout.directory());
@@ -61,8 +62,9 @@ public final class Demo implements AutoCloseable {
                 return !nodes.isClosed();
             }
             if (polls % POLLS_PER_REPORT == 0) {
-                waiting.getFirst().readiness().ifPresent(readiness -> LOG.info("{} nodes are not ready; {} is {}: {}",
-                        waiting.size(), waiting.getFirst().name(), readiness.reason().code(), readiness.message()));
+                waiting.getFirst().readiness().ifPresent(readiness -> LOG.info("{} not ready; {} is {}: {}",
+                        Counts.of(waiting.size(), "node is", "nodes are"), waiting.getFirst().name(),
+                        readiness.reason().code(), readiness.message()));
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

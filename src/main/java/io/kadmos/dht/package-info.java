@@ -13,6 +13,7 @@
  * <li>{@code rpc}, {@code message} and {@code channel} carry requests in encrypted datagrams.
  * <li>{@code node} wires these parts to the ports of {@code runtime}. {@code Node} is the entry point for other
  * threads; {@code call}, {@code event} and {@code status} hold the options of a call and what a node reports.
+ * {@code text} helps to word its messages.
  * </ol>
  *
  * <p>

@@ -19,6 +19,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.status.DuplicateNode;
 import io.kadmos.dht.status.SlotActivity;
+import io.kadmos.dht.text.Counts;
 
 /**
  * Whether a node can stop without costing any slot its majority; the JSON of {@code GET /cluster/stop-check}. A slot
@@ -152,7 +153,8 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
         if (atRisk == 0) {
             return "no slot loses its majority if " + node + " stops";
         }
-        String risk = atRisk + " slots would lose their majority if " + node + " stopped, because ";
+        String risk = Counts.of(atRisk, "slot would lose its", "slots would lose their") + " majority if " + node
+                + " stopped, because ";
         if (!waitingHelps) {
             return risk + "they have fewer than three replicas";
         }

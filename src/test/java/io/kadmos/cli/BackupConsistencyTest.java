@@ -204,7 +204,7 @@ final class BackupConsistencyTest {
         assertThat(refused.exitCode()).isEqualTo(Failure.INCONSISTENT);
         assertThat(refused.err()).contains("nothing was written", "--allow-inconsistent");
         assertThat(node.imports).isEmpty();
-        assertThat(run("restore", file, "--allow-inconsistent").succeeded()).startsWith("Restored 1 keys");
+        assertThat(run("restore", file, "--allow-inconsistent").succeeded()).startsWith("Restored 1 key");
 
         Files.writeString(Path.of(file), START + "{\"keys\":1}\n");
         assertThat(run("restore", file)).returns(0, Invocation::exitCode).extracting(Invocation::err).asString()

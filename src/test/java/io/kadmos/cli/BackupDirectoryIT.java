@@ -97,7 +97,7 @@ final class BackupDirectoryIT {
         String output = new String(backup.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         assertThat(backup.waitFor()).as(output).isZero();
-        assertThat(output).contains("Warning: cannot sync", "no older backup was deleted", "Wrote 1 keys");
+        assertThat(output).contains("Warning: cannot sync", "no older backup was deleted", "Wrote 1 key");
         assertThat(files()).hasSize(1);
     }
 

@@ -34,7 +34,7 @@ final class BackupPipeTest {
         node.prepare(export);
         Invocation text = Invocation.of(node.environment(), "backup", "-");
         assertThat(text.succeeded()).isEqualTo(export);
-        assertThat(text.err()).contains("Wrote 1 keys to standard output");
+        assertThat(text.err()).contains("Wrote 1 key to standard output");
         Invocation json = Invocation.of(node.environment(), "backup", "-", "--json");
         assertThat(json.succeeded()).isEqualTo(export);
         assertThat(json.err()).contains("\"keys\":1");

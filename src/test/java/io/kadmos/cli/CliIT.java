@@ -137,10 +137,10 @@ final class CliIT {
         run("delete", "p/a/large").succeeded();
         run("delete", "p/b/large").succeeded();
         Invocation restore = run("restore", file, "--prefix", "p/a/");
-        assertThat(restore.succeeded()).startsWith("Restored 1 keys");
+        assertThat(restore.succeeded()).startsWith("Restored 1 key");
         assertThat(restore.err()).startsWith("The backup is consistent").hasLineCount(1);
         assertThat(run("list", "p/").succeeded()).isEqualTo("p/a/large\n");
-        assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 keys; skipped 1");
+        assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 key; skipped 1");
         assertThat(Arrays.equals(run("get", "p/b/large").bytes(), large)).isTrue();
         assertThat(run("restore", file, "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
         assertThat(run("backup", file + "2", "--prefix", "typo/").err()).contains("no key that starts with \"typo/\"");
@@ -188,7 +188,7 @@ final class CliIT {
         Path file = directory.resolve("edited.ndjson");
         run("backup", file.toString(), "--prefix", "edited/").succeeded();
         Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n\r\n"), StandardCharsets.UTF_16LE);
-        assertThat(run("restore", file.toString(), "--yes").succeeded()).startsWith("Restored 1 keys");
+        assertThat(run("restore", file.toString(), "--yes").succeeded()).startsWith("Restored 1 key");
     }
 
     @Test
@@ -327,7 +327,7 @@ final class CliIT {
         Path file = Files.writeString(directory.resolve("good"), CliTest.HEADER + entry("accepted/a", member)
                 + entry("excluded", "'expiresAt':'soon'") + "{\"keys\":2}\n");
         assertThat(run("restore", file.toString(), "--prefix", "accepted/", "--yes").succeeded())
-                .startsWith("Restored 1 keys");
+                .startsWith("Restored 1 key");
     }
 
     @Test

@@ -115,7 +115,7 @@ final class CommandOptionsIT {
         Invocation verified = Invocation.of(noCluster, "restore", file.toString(), "--dry-run");
         assertThat(verified.succeeded()).contains("2 keys");
         assertThat(verified.err()).contains("locks/permanent").doesNotContain("locks/timed", "--prefix");
-        assertThat(run("restore", file.toString(), "--dry-run", "--prefix=locks/t").succeeded()).contains("1 keys");
+        assertThat(run("restore", file.toString(), "--dry-run", "--prefix=locks/t").succeeded()).contains("1 key");
         assertThat(run("restore", file.toString(), "--dry-run", "--prefix=a/", "--json").out()).contains("\"keys\":0");
         assertThat(run("restore", file.toString(), "--prefix=").exitCode()).isEqualTo(2);
         assertThat(run("restore", file.toString(), "--prefix=a/").err()).contains("no key").doesNotContain("locks/");

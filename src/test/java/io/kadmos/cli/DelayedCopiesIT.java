@@ -134,7 +134,7 @@ final class DelayedCopiesIT {
             exchange.forward();
         });
 
-        assertThat(run("import", file(line("raced", "v")), "--overwrite").succeeded()).contains("Imported 1 keys");
+        assertThat(run("import", file(line("raced", "v")), "--overwrite").succeeded()).contains("Imported 1 key");
 
         assertThat(hasChanged).isTrue();
         assertThat(value("raced")).isEqualTo("v");
@@ -153,7 +153,7 @@ final class DelayedCopiesIT {
 
         Invocation result = run("import", file(line("hot", "v") + line("calm", "v")), "--overwrite", "--skip");
 
-        assertThat(result.succeeded()).contains("Imported 1 keys", "skipped 1");
+        assertThat(result.succeeded()).contains("Imported 1 key", "skipped 1");
         assertThat(result.err()).contains("\"hot\": other clients keep changing it");
     }
 

@@ -263,7 +263,7 @@ final class ImportIT {
                         .mapToObj(i -> line("app/quota/" + i, "x".repeat(200_000))).collect(Collectors.joining());
         Path admin = Files.writeString(directory.resolve("token"), "the-token-of-admin");
 
-        assertThat(run(file, "--dry-run", "--overwrite", "--token-file=" + admin).err()).contains("1 keys expire",
+        assertThat(run(file, "--dry-run", "--overwrite", "--token-file=" + admin).err()).contains("1 key expires",
                 "app/once/ is write-once", "keys twice", "quota of app/quota/");
         assertThat(run(file, "--dry-run", "--overwrite").err()).contains("cannot tell", "monitor");
     }
@@ -286,8 +286,8 @@ final class ImportIT {
         String value = "y".repeat(4 << 20);
         String encoded = new Json().put("put", "app/largest")
                 .put("value", Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))).toString();
-        assertThat(run(line("app/largest", value.replace('y', 'x'))).succeeded()).contains("Imported 1 keys");
-        assertThat(run(encoded, "--overwrite").succeeded()).contains("Imported 1 keys");
+        assertThat(run(line("app/largest", value.replace('y', 'x'))).succeeded()).contains("Imported 1 key");
+        assertThat(run(encoded, "--overwrite").succeeded()).contains("Imported 1 key");
         assertThat(run(encoded, "--dry-run").succeeded()).contains("1 already had");
         assertThat(get("app/largest").body()).isEqualTo(value);
         assertThat(run(line("app/larger", value + value)).err()).contains("exceeds the maximum", "nothing was written");

@@ -51,7 +51,7 @@ final class RestoreSafetyIT {
         HttpResponse<String> refused = node.send("POST", "/cluster/import", backup, ADMIN);
 
         assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.body()).contains("/problems/keys-exist", "1 keys exist", "such as changed;");
+        assertThat(refused.body()).contains("/problems/keys-exist", "1 key exists", "such as changed;");
         assertThat(value("changed").charAt(0) + value("gone")).isEqualTo("ba");
     }
 
@@ -128,7 +128,7 @@ final class RestoreSafetyIT {
                     + run(fresh, "token", "add", "other", "--allow=read,write", "--all-keys").succeeded().strip();
             Invocation restore = run(fresh, "restore", file);
 
-            assertThat(restore.succeeded()).startsWith("Restored 1 keys");
+            assertThat(restore.succeeded()).startsWith("Restored 1 key");
             assertThat(restore.err()).contains("Restored the policies", "that token is now revoked");
             assertThat(Stream.of(READER, ADMIN, second, other).map(token -> fresh.put("/kv/once/a", "2", token)))
                     .map(HttpResponse::statusCode).containsExactly(401, 401, 401, 409);

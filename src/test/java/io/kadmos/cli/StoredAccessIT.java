@@ -80,7 +80,7 @@ final class StoredAccessIT {
                     .statusCode()).isEqualTo(200);
             assertThat(run(node, ADMIN, "restore --dry-run " + backup).err()).contains("without --tokens");
             assertThat(run(node, ADMIN, "restore --yes " + backup).err()).contains("without --tokens",
-                    "without --policies", "Restored 1 revocations");
+                    "without --policies", "Restored 1 revocation");
             assertThat(put(node, "releases/1", tokens.getFirst())).isEqualTo(401);
             assertThat(run(node, ADMIN, "policy get").exitCode()).isEqualTo(Failure.NOT_FOUND);
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.kadmos.dht.text.Counts;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
@@ -114,7 +115,8 @@ final class SigningKeys implements AutoCloseable {
             } else {
                 failure = null;
                 if (isNews) {
-                    LOG.info("the issuer {} ({}) has {} signing keys", name, published.issuer(), keys.size());
+                    LOG.info("the issuer {} ({}) has {}", name, published.issuer(),
+                            Counts.of(keys.size(), "signing key"));
                 }
             }
             return true;

@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Digests;
 import io.kadmos.format.Json;
 
@@ -119,7 +120,7 @@ final class CreateSecretsCommand implements CliAction {
                         + " use it, set auth.existingSecret=" + name);
             }
             store.merge(name, new Json().put("data", data));
-            terminal.print("Wrote the hashes of " + entries.size() + " tokens to the Secret " + name);
+            terminal.print("Wrote the hashes of " + Counts.of(entries.size(), "token") + " to the Secret " + name);
         }
 
         private boolean owns(Json secret) {

@@ -19,6 +19,7 @@ import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Request;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** Brings back the revocations, tokens and policies of a backup, through the usual routes. */
@@ -135,8 +136,9 @@ final class AccessRestore {
         sendAll(revoked.stream().filter(hash -> !known.contains(hash) || hash.equals(revoked.getFirst())).toList(),
                 hash -> revokeUnlessOwn(hash, cluster));
         terminal.report(ownToken == null
-                ? "Restored " + revoked.size() + " revocations."
-                : "Restored " + (revoked.size() - 1) + " revocations. The token of this command is revoked last.");
+                ? "Restored " + Counts.of(revoked.size(), "revocation") + "."
+                : "Restored " + Counts.of(revoked.size() - 1, "revocation")
+                        + ". The token of this command is revoked last.");
     }
 
     private Json revokeUnlessOwn(String hash, AccessRequests cluster) {
@@ -165,7 +167,7 @@ final class AccessRestore {
                     () -> missing.add(token));
         }
         sendAll(missing, cluster::putToken);
-        terminal.report("Restored " + missing.size() + " tokens.");
+        terminal.report("Restored " + Counts.of(missing.size(), "token") + ".");
         if (!missing.isEmpty()) {
             terminal.warn("a new cluster does not know the revocations after the backup; check kadmos token list");
         }

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** An earlier file that a new backup would replace or delete. */
@@ -33,7 +34,7 @@ record BackupFile(Path path) {
         /** The message for a file that stays because it {@link #exceeds} the new backup. */
         String keptAs(Path name, BackupScan backup) {
             return "kept the earlier backup as " + name + ", because " + (keys > MAX_SHRINKAGE * backup.keys()
-                    ? "it has " + keys + " keys, and the new one has only " + backup.keys()
+                    ? "it has " + Counts.of(keys, "key") + ", and the new one has only " + backup.keys()
                     : "it covers keys outside the new prefix") + "; delete it when you no longer need it";
         }
     }

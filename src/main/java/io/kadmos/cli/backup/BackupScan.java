@@ -18,6 +18,7 @@ import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Problem;
@@ -188,7 +189,7 @@ public final class BackupScan {
             return null;
         }
         List<String> names = end.list("damaged", String.class);
-        return end.number("missing") + " unreadable keys " + names.subList(0, Math.min(names.size(), 10)) + " and "
-                + end.list("gaps", Number.class).size() + " slots that could not be listed";
+        return Counts.of(end.number("missing"), "unreadable key") + " " + names.subList(0, Math.min(names.size(), 10))
+                + " and " + Counts.of(end.list("gaps", Number.class).size(), "slot") + " that could not be listed";
     }
 }

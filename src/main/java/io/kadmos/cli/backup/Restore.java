@@ -11,6 +11,7 @@ import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /**
@@ -84,7 +85,8 @@ final class Restore implements AutoCloseable {
     }
 
     private String progress(long keys) {
-        return "The restore is incomplete: " + imported + " of " + keys + " keys are confirmed, and up to "
+        return "The restore is incomplete: " + imported + " of " + Counts.of(keys, "key is", "keys are")
+                + " confirmed, and up to "
                 + BackupPart.LINES + " more may be written. To continue, repeat the command with "
                 + ("replace".equals(existing) ? "--yes." : "--keep-existing.");
     }

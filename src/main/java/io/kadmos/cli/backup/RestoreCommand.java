@@ -23,6 +23,7 @@ import io.kadmos.cli.common.StandardInput;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** {@code kadmos restore}. */
@@ -119,7 +120,7 @@ public final class RestoreCommand implements CliAction {
             terminal.print(options.isJson
                     ? new Json().put("keys", check.selectedKeys()).put("consistent", backup.consistency().orElse(null))
                             .toString()
-                    : "Verified a backup with " + check.selectedKeys() + " keys"
+                    : "Verified a backup with " + Counts.of(check.selectedKeys(), "key")
                             + (prefix.isEmpty() ? "" : " under the prefix")
                             + "; nothing was written");
         }
@@ -140,8 +141,8 @@ public final class RestoreCommand implements CliAction {
         }
         terminal.print(options.isJson
                 ? result.put("consistent", backup.consistency().orElse(null)).toString()
-                : "Restored " + result.number("imported") + " keys; skipped " + result.number("skipped")
-                        + (keepsExisting ? " existing or expired keys" : " expired keys"));
+                : "Restored " + Counts.of(result.number("imported"), "key") + "; skipped " + Counts
+                        .of(result.number("skipped"), keepsExisting ? "existing or expired key" : "expired key"));
         access.afterKeys(cluster, terminal);
     }
 

@@ -15,6 +15,7 @@ import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** {@code kadmos drain}. Every request names the node, so that a load balancer cannot make another node drain. */
@@ -40,8 +41,8 @@ public final class DrainCommand implements CliAction {
         String self = name == null ? state.self() : name;
         long others = state.nodes().stream()
                 .filter(each -> each.text("state").equals("active") && !each.text("name").equals(self)).count();
-        terminal.report(self + " holds " + state.slotsOf(self) + " of " + state.slots() + " slots. " + others
-                + " other nodes are active.");
+        terminal.report(self + " holds " + state.slotsOf(self) + " of " + state.slots() + " slots. "
+                + Counts.of(others, "other node is", "other nodes are") + " active.");
         boolean losesCopies = others < state.replicationFactor();
         if (losesCopies) {
             terminal.report("Warning: " + risk(others, state.replicationFactor()) + " Add a node first.");
@@ -70,7 +71,7 @@ public final class DrainCommand implements CliAction {
         }
         return copies == 1
                 ? "each key will have a single copy instead of " + wanted + ", so the loss of one disk loses all keys."
-                : "each key will have " + copies + " copies instead of " + wanted + (copies == 2
+                : "each key will have " + Counts.of(copies, "copy", "copies") + " instead of " + wanted + (copies == 2
                         ? ", so all keys are unavailable while either node is down."
                         : ".");
     }

@@ -8,6 +8,7 @@ import io.kadmos.cli.common.Sizes;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.KeyListing;
 import io.kadmos.client.internal.Nodes;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** Adds up a listing by folder. The keys of a folder are adjacent, so this needs constant memory. */
@@ -50,7 +51,7 @@ final class FolderSizes {
             terminal.print(isJson
                     ? new Json().put("prefix", sum.prefix).put("keys", sum.sizes.getCount())
                             .put("bytes", sum.sizes.getSum()).toString()
-                    : String.format(Locale.ROOT, "%10d keys %10s  %s", sum.sizes.getCount(),
+                    : String.format(Locale.ROOT, "%15s %10s  %s", Counts.of(sum.sizes.getCount(), "key"),
                             Sizes.format(sum.sizes.getSum()), sum.equals(total) ? "(total)" : sum.prefix));
         }
     }

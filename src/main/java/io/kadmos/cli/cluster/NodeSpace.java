@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.kadmos.cli.common.Sizes;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** The disk space of a node in the response of {@code GET /cluster/nodes}. A silent node reports none. */
@@ -62,7 +63,7 @@ record NodeSpace(Json node) {
         }
         long keys = node.object("storage").number("corruptKeys");
         if (keys > 0) {
-            warnings.add(node.text("name") + " has " + keys + (keys == 1 ? " corrupt key" : " corrupt keys")
+            warnings.add(node.text("name") + " has " + Counts.of(keys, "corrupt key")
                     + " that it cannot repair. Start any node that is down, and correct the permissions of any file"
                     + " that the log names. If this warning stays, list the keys with"
                     + " GET /cluster/damaged, and discard their corrupt copies with POST /cluster/damaged.");

@@ -14,6 +14,7 @@ import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** {@code kadmos recover}. It confirms exactly the disks that its preview has shown. */
@@ -40,7 +41,7 @@ public final class RecoverCommand implements CliAction {
         List<Json> missing = preview.list("missing", Json.class);
         terminal.report("Lost nodes: "
                 + missing.stream().map(each -> each.text(each.has("name") ? "name" : "node")).toList());
-        terminal.report(slots.size() + " slots have no quorum and may lose recent writes. "
+        terminal.report(Counts.of(slots.size(), "slot has", "slots have") + " no quorum and may lose recent writes. "
                 + slots.stream().filter(slot -> slot.text("mayBeLost").equals("everything")).count()
                 + " of them have no surviving copy and lose all their keys.");
         terminal.confirm("Recover these slots and reject the lost disks permanently?", isConfirmed);
@@ -59,7 +60,8 @@ public final class RecoverCommand implements CliAction {
         }
         terminal.print(options.isJson
                 ? result.toString()
-                : "Recovered " + result.number("recovered") + " slots. Add nodes to restore the replication factor,"
+                : "Recovered " + Counts.of(result.number("recovered"), "slot")
+                        + ". Add nodes to restore the replication factor,"
                         + " and restore missing keys from a backup with --keep-existing.");
     }
 

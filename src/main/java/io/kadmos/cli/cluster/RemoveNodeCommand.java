@@ -12,6 +12,7 @@ import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** {@code kadmos remove-node}. */
@@ -44,8 +45,8 @@ public final class RemoveNodeCommand implements CliAction {
         }
         int lost = preview.list("slots", Json.class).size();
         if (lost > 0) {
-            throw new Failure(lost + " slots have no quorum without " + name + "; start another node that is down,"
-                    + " or use recover");
+            throw new Failure(Counts.of(lost, "slot has", "slots have") + " no quorum without " + name
+                    + "; start another node that is down, or use recover");
         }
         terminal.report(name + " does not respond, and holds " + dead.number("slots") + " of " + state.slots()
                 + " slots. Every slot keeps its quorum without it.");
@@ -59,6 +60,6 @@ public final class RemoveNodeCommand implements CliAction {
                 ? result.put("slotsLeft", end.slotsOf(name)).toString()
                 : name + " is removed. " + (end.slotsOf(name) == 0
                         ? "Other nodes hold its slots."
-                        : end.slotsOf(name) + " slots lack a copy until you add a node."));
+                        : Counts.of(end.slotsOf(name), "slot lacks", "slots lack") + " a copy until you add a node."));
     }
 }

@@ -12,6 +12,7 @@ import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.Request;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** {@code kadmos delete}. */
@@ -51,7 +52,8 @@ public final class DeleteCommand implements CliAction {
             }
             Json result = new PrefixDelete(options.connect(terminal), terminal, prefix, bounds)
                     .run(isConfirmed, isDryRun);
-            terminal.print(options.isJson ? result.toString() : "Deleted " + result.number("deleted") + " keys");
+            terminal.print(
+                    options.isJson ? result.toString() : "Deleted " + Counts.of(result.number("deleted"), "key"));
             return;
         }
         if (key == null || prefix != null || isDryRun || bounds.areSet()) {

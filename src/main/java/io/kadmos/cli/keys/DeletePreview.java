@@ -1,6 +1,7 @@
 package io.kadmos.cli.keys;
 
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.dht.text.Counts;
 
 /**
  * Shows what the deletion of a prefix affects. A prefix without a final slash can match several folders, such as
@@ -45,7 +46,7 @@ final class DeletePreview {
                 terminal.report("  ... and further folders in " + prefix);
             }
         } else if (keysInFolder > 0) {
-            terminal.report("  " + folder + " (" + keysInFolder + (keysInFolder == 1 ? " key)" : " keys)"));
+            terminal.report("  " + folder + " (" + Counts.of(keysInFolder, "key") + ")");
         }
         keysInFolder = 0;
     }

@@ -15,6 +15,7 @@ import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.migration.ImportPass.Mode;
 import io.kadmos.cli.migration.ImportPass.Totals;
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** {@code kadmos import}. Unlike a restore, it writes under the caller's permissions and the policies. */
@@ -56,14 +57,14 @@ public final class ImportCommand implements CliAction {
         }
         Totals totals = pass(isDryRun ? Mode.CHECKING : Mode.IMPORTING, file, requests, terminal);
         if (totals.withOtherExpiry() > 0) {
-            terminal.warn(totals.withOtherExpiry() + " keys expire although the file has no TTL for them, or are"
-                    + " permanent although it has one, because they already had their value or a policy applies");
+            terminal.warn(Counts.of(totals.withOtherExpiry(), "key expires", "keys expire") + " without a TTL in the"
+                    + " file, or not at all despite one, because the value already existed or a policy applies");
         }
         terminal.print(options.isJson
                 ? new Json().put("imported", totals.imported()).put("unchanged", totals.unchanged())
                         .put("skipped", totals.skipped()).put("dryRun", isDryRun).toString()
-                : (isDryRun ? "Would import " : "Imported ") + totals.imported() + " keys; " + totals.unchanged()
-                        + " already had their value; skipped " + totals.skipped());
+                : (isDryRun ? "Would import " : "Imported ") + Counts.of(totals.imported(), "key") + "; "
+                        + totals.unchanged() + " already had their value; skipped " + totals.skipped());
     }
 
     private void verify(ImportFile file, Terminal terminal) {
@@ -86,7 +87,8 @@ public final class ImportCommand implements CliAction {
             throw new Failure(state + ": " + failure.reason());
         }
         if (totals.skipped() > 0 && !skips) {
-            throw new Failure(state + ": " + totals.skipped() + " keys cannot be stored; --skip leaves them out");
+            throw new Failure(
+                    state + ": " + Counts.of(totals.skipped(), "key") + " cannot be stored; --skip leaves them out");
         }
         return totals;
     }

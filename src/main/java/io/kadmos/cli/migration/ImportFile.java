@@ -21,6 +21,7 @@ import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
 import io.kadmos.cli.common.ObservedStream;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /**
@@ -112,9 +113,11 @@ record ImportFile(Path path, boolean requiresValues, @Nullable String format) {
             }
         }
         require(parser, !hasMore,
-                "the range is truncated to " + present + " of " + count + " keys; export it without --limit");
+                "the range is truncated to " + present + " of " + Counts.of(count, "key")
+                        + "; export it without --limit");
         require(parser, present > 0 || count == 0,
-                "the range has none of its " + count + " keys; check your filter, and export it without --count-only");
+                "the range has none of its " + Counts.of(count, "key")
+                        + "; check your filter, and export it without --count-only");
         return Math.max(0, count - present);
     }
 

@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.NotEmpty;
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Durations;
 import io.kadmos.format.Json;
 
@@ -68,7 +69,8 @@ final class ImportKeys {
     Set<String> verify(ImportFile file, DoubleConsumer progress) throws IOException {
         long removed = file.read(this::inspect, share -> progress.accept(share / 2));
         if (removed > 0) {
-            warnings.add("the file lacks " + removed + " keys that etcd has exported, as it does after a filter");
+            warnings.add("the file lacks " + Counts.of(removed, "key")
+                    + " that etcd has exported, as it does after a filter");
         }
         read(file, entry -> {
             hasKey = true;

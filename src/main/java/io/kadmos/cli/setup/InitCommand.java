@@ -23,6 +23,7 @@ import io.kadmos.cli.common.Arguments;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.dht.text.Counts;
 
 /** {@code kadmos init}. It works without a cluster. */
 @Command(description = "Write the settings, secrets and TLS certificates of a new cluster.", footer = {
@@ -130,7 +131,7 @@ public final class InitCommand implements CliAction {
 
     private Map<String, String> zones(List<String> hosts) {
         if (zoneNames.size() > 1 && zoneNames.size() != hosts.size()) {
-            throw Failure.usage("--zone must name one zone, or one for each of the " + hosts.size() + " hosts");
+            throw Failure.usage("--zone must name one zone, or one for each of the " + Counts.of(hosts.size(), "host"));
         }
         Map<String, String> zones = new HashMap<>();
         for (int i = 0; i < hosts.size() && !zoneNames.isEmpty(); i++) {

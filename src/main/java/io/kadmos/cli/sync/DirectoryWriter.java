@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.sync.SyncSide.Change;
+import io.kadmos.dht.text.Counts;
 
 /**
  * Applies one list of changes to a directory. It first downloads all new contents into temporary files and flushes
@@ -114,7 +115,8 @@ final class DirectoryWriter {
                 } catch (IOException e) {
                     throw Failure.cannot("write " + pathOf(change) + ", so nothing was changed", e);
                 }
-                terminal.progress((double) staged.size() / changes.size(), staged.size() + " files downloaded");
+                terminal.progress((double) staged.size() / changes.size(),
+                        Counts.of(staged.size(), "file") + " downloaded");
             }
         }
         flush(staged.values(), StandardOpenOption.WRITE).ifPresent(failure -> {

@@ -32,6 +32,7 @@ import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.TransactionResponse;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** Applies one list of changes to a prefix. Every write has a condition and an idempotency key. */
@@ -101,8 +102,9 @@ final class PrefixWriter {
             }
             return versions;
         } catch (ClientFailure failure) {
-            throw new Failure(Failure.exitCode(failure), "stopped after " + versions.size() + " of " + changes.size()
-                    + " changes; remove the cause, and run the command again: " + failure.getMessage());
+            throw new Failure(Failure.exitCode(failure),
+                    "stopped after " + versions.size() + " of " + Counts.of(changes.size(), "change")
+                            + "; remove the cause, and run the command again: " + failure.getMessage());
         }
     }
 
@@ -186,7 +188,7 @@ final class PrefixWriter {
     }
 
     private void showProgress(int total) {
-        terminal.progress((double) versions.size() / total, versions.size() + " changes applied");
+        terminal.progress((double) versions.size() / total, Counts.of(versions.size(), "change") + " applied");
     }
 
     /** A batch has about the size of a transaction. */

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.kadmos.dht.text.Counts;
+
 /**
  * Files that a setting names and that an operator may replace while the node runs. Invalid files abort startup. Later,
  * the last valid content stays in use and the error is logged once. A change is applied only after two consecutive
@@ -131,7 +133,7 @@ public final class ReloadableFile<C, T> {
         warnings = all.size() <= MAX_WARNINGS
                 ? all
                 : Stream.concat(all.stream().limit(MAX_WARNINGS),
-                        Stream.of((all.size() - MAX_WARNINGS) + " more warnings")).toList();
+                        Stream.of(Counts.of(all.size() - MAX_WARNINGS, "more warning"))).toList();
         warnings.forEach(each -> LOG.warn("{}: {}", setting, each));
     }
 

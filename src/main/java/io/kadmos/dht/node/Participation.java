@@ -15,6 +15,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.MonitoredDisk;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
+import io.kadmos.dht.text.Counts;
 
 /**
  * Tracks whether this node is an active member: from the moment it has the bootstrap record until it drains or other
@@ -59,7 +60,8 @@ final class Participation {
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
         String cause = edits == PeerWriteWatermarks.FORCE_REMOVED
                 ? "node " + name(by.node()) + " reports that an operator force-removed this disk"
-                : "node " + name(by.node()) + " has seen " + edits + " writes to this disk, more than the disk holds:"
+                : "node " + name(by.node()) + " has seen " + Counts.of(edits, "write")
+                        + " to this disk, more than the disk holds:"
                         + " a snapshot of the disk or of the virtual machine was restored, or the log was truncated";
         LOG.error("{} ({})", ReadinessRule.ROLLED_BACK.message(), cause);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.text.Counts;
 
 /**
  * How the slots are spread over nodes and zones, as one node sees it. Immutable and thread-safe.
@@ -73,8 +74,8 @@ public record PlacementStatus(boolean isBalanced, List<Share> shares, List<Zone>
     /** What the loss of a zone would stop and why, or else which nodes stay empty for lack of a zone. */
     public Optional<String> warning() {
         return zones.stream().filter(zone -> zone.slotsAtRisk() > 0).max(Comparator.comparingInt(Zone::slotsAtRisk))
-                .map(worst -> "the loss of zone " + worst.name() + " could leave " + worst.slotsAtRisk()
-                        + " slots without a majority: " + cause())
+                .map(worst -> "the loss of zone " + worst.name() + " could leave "
+                        + Counts.of(worst.slotsAtRisk(), "slot") + " without a majority: " + cause())
                 .or(() -> lacksZonesOnlyOnEmptyNodes() ? Optional.of(cause()) : Optional.empty());
     }
 

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.springframework.http.HttpRange;
 
+import io.kadmos.dht.text.Counts;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
@@ -32,8 +33,9 @@ public record ByteRange(int start, int end) {
         }
         long start = ranges.getFirst().getRangeStart(length);
         if (start >= length) {
-            throw new Problem(Kind.RANGE_NOT_SATISFIABLE, "the range must start within the value, which has " + length
-                    + " bytes").withHeader("Content-Range", "bytes */" + length);
+            throw new Problem(Kind.RANGE_NOT_SATISFIABLE,
+                    "the range must start within the value, which has " + Counts.of(length, "byte"))
+                    .withHeader("Content-Range", "bytes */" + length);
         }
         return Optional.of(new ByteRange((int) start, (int) ranges.getFirst().getRangeEnd(length) + 1));
     }

@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Written;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.EntityTags;
@@ -283,7 +284,7 @@ final class DavWrites {
             exchange.response().setStatus(status);
         } else if (!result.hasChangedFiles() || UserAgents.isRclone(exchange.request())) { // 207 passes for a success
             Failure first = failures.getFirst();
-            throw first.problem().withDetail(failures.size() + " keys failed, such as " + first.key().text() + ": "
+            throw first.problem().withDetail(Counts.of(failures.size(), "key") + " failed, such as " + first.key().text() + ": "
                     + first.problem().getMessage()).with("outcome", "unknown");
         } else {
             MultiStatus document = multiStatus(exchange, PropertyRequest.ALL);

@@ -2,6 +2,7 @@ package io.kadmos.service.backup;
 
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 import io.kadmos.problem.Problem;
 
@@ -36,7 +37,8 @@ public final class BackupStructure {
             lacking = 0;
             keys--;
         } else if (lacking > 0) {
-            require(line.has("chunk"), "a chunk must follow, because the previous value lacks " + lacking + " bytes");
+            require(line.has("chunk"),
+                    "a chunk must follow, because the previous value lacks " + Counts.of(lacking, "byte"));
             lacking -= decodedBytes(line.text("chunk"));
             require(lacking >= 0, "the chunks of a value must not exceed its \"length\"");
         } else if (line.has("key")) {
@@ -47,7 +49,8 @@ public final class BackupStructure {
         } else {
             require(line.has("keys"), "a line must be a key, a chunk after the key of a large value, or the last line");
             require(line.number("keys") == keys,
-                    "the last line says that the backup has " + line.number("keys") + " keys, but it has " + keys);
+                    "the last line says that the backup has " + Counts.of(line.number("keys"), "key") + ", but it has "
+                            + keys);
             hasEnded = true;
         }
     }
@@ -55,7 +58,7 @@ public final class BackupStructure {
     /** The problem of a file that ends here. */
     public Problem truncated() {
         return BackupFormat.bad("the backup is truncated "
-                + (lacking > 0 ? "inside a large value" : "after " + keys + " keys") + ", so it is incomplete");
+                + (lacking > 0 ? "inside a large value" : "after " + Counts.of(keys, "key")) + ", so it is incomplete");
     }
 
     public static long decodedBytes(String base64) {

@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.access.Authenticator;
 import io.kadmos.dht.node.NodeAccess;
 import io.kadmos.dht.record.AccessDocument;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.service.policy.Policies;
 
 /**
@@ -109,7 +110,7 @@ public final class AccessInForce {
         int percent = 100 * document.encode().length / AccessDocument.MAX_EDITED_BYTES;
         return percent < WARNING_PERCENT
                 ? List.of()
-                : List.of("the cluster's stored tokens, policies and " + document.revoked().size() + " revocations use "
+                : List.of("the cluster's stored tokens, policies and " + Counts.of(document.revoked().size(), "revocation") + " use "
                         + percent + "% of their space, and at 100% no token can be added. Revocations are kept"
                         + " permanently, so let short-lived tokens expire instead (--expires)");
     }

@@ -217,7 +217,7 @@ final class ImportTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"'' | line 1: a backup must begin with its header",
             "k | line 1: a backup must begin with its header", "h | line 2: the backup is truncated after 0 keys",
-            "hk | line 3: the backup is truncated after 1 keys", "hkx | line 3: invalid JSON at column",
+            "hk | line 3: the backup is truncated after 1 key", "hkx | line 3: invalid JSON at column",
             "hkh | line 3: a backup must have only one header", "hk2 | line 3: the last line says that the backup has 2"
                     + " keys, but it has 1",
             "hk1k | line 4: nothing must follow the last line of a backup",

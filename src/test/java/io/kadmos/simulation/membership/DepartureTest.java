@@ -99,7 +99,7 @@ class DepartureTest {
         long withTheDead = slotsOf(scenario, 1, 2).count();
         long others = slotsOf(scenario, 2).count() - withTheDead;
         assertThat(status(scenario, 2).detail()).startsWith(withTheDead + " slots wait for node-1 to return,")
-                .contains("; " + others + " slots wait for a node that can take them over; ",
+                .contains("; " + others + " slots wait for a node that can take over; ",
                         "other nodes that are ready: 0");
     }
 

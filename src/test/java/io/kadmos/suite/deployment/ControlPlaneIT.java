@@ -289,7 +289,7 @@ final class ControlPlaneIT {
             runJobs(release, directory, restore.get(0));
             assertThat(kubelet.log(release.namespace(), "kadmos-restore")).contains(kept);
             runJobs(release, directory, restore.get(1).replaceFirst("FILE=\\S+", "FILE=" + kept[0]) + restore.get(2));
-            assertThat(kubelet.log(release.namespace(), "kadmos-restore")).contains("Restored 1 keys",
+            assertThat(kubelet.log(release.namespace(), "kadmos-restore")).contains("Restored 1 key",
                     "the backup has no stored tokens");
             assertThat(client.run("admin", "get", "colour").output()).isEqualTo(colour);
         }

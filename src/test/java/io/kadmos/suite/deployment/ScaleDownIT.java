@@ -120,7 +120,7 @@ final class ScaleDownIT {
             }
         }
         for (ProcessNode leaver : leavers) {
-            assertThat(leaver.output()).contains("removed permanently", "values were read back",
+            assertThat(leaver.output()).contains("removed permanently", " read back",
                     ": stopping this node loses nothing");
             assertThat(cluster.statesOf(leaver.name())).containsOnly("gone");
         }

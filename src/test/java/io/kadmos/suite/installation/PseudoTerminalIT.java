@@ -52,7 +52,7 @@ final class PseudoTerminalIT {
                 inTerminal("backup - --prefix kept/ 2> /dev/null").succeeded());
         for (Path file : new Path[]{piped, recorded}) {
             assertThat(Invocation.of(Map.of("KADMOS_URL", url), "restore", file.toString(), "--yes").succeeded())
-                    .startsWith("Restored 1 keys");
+                    .startsWith("Restored 1 key");
         }
     }
 
@@ -63,7 +63,7 @@ final class PseudoTerminalIT {
         assertThat(inTerminal("restore --yes --json '" + directory.resolve("backup") + "'").succeeded())
                 .contains("\"imported\":1").doesNotContain(PROGRESS);
         assertThat(inTerminal(backup + " --json > /dev/null").succeeded()).contains(PROGRESS);
-        assertThat(inTerminal(backup).succeeded()).contains(PROGRESS, "Wrote 1 keys");
+        assertThat(inTerminal(backup).succeeded()).contains(PROGRESS, "Wrote 1 key");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.text.Counts;
 
 /**
  * The settings with which a new cluster is bootstrapped. They must be the same on every initial member
@@ -59,7 +60,7 @@ public record BootstrapPlan(List<String> initialMembers, int replicationFactor, 
                 .filter(name -> !recorded.contains(Id.ofNode(clusterName, name))).toList();
         if (!initialMembers.isEmpty() && (!unrecorded.isEmpty() || initialMembers.size() != recorded.size())) {
             differences.add("cluster.initial-members=" + String.join(",", initialMembers) + " is ignored: this cluster"
-                    + " was formed by " + recorded.size() + (recorded.size() == 1 ? " node, " : " nodes, ")
+                    + " was formed by " + Counts.of(recorded.size(), "node") + ", "
                     + (unrecorded.isEmpty() ? "more than these" : "not by " + String.join(",", unrecorded)));
         }
         return differences;

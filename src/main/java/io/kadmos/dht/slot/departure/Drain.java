@@ -19,6 +19,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.PreCopies;
 import io.kadmos.dht.status.DrainStatus;
 import io.kadmos.dht.status.DrainStatus.State;
+import io.kadmos.dht.text.Counts;
 
 /**
  * Drains this node. It announces that the node is leaving permanently, so that the other members of its slots replace
@@ -132,8 +133,9 @@ public final class Drain {
         return switch (state) {
             case IDLE -> "this node is not draining";
             case DRAINING -> progress();
-            case DRAINED -> "all " + total + " slots are handed over, " + retirement.valuesConfirmed()
-                    + " values were read back" + missing() + ": stopping this node loses nothing";
+            case DRAINED -> "all " + total + " slots are handed over, "
+                    + Counts.of(retirement.valuesConfirmed(), "value was", "values were")
+                    + " read back" + missing() + ": stopping this node loses nothing";
             case FAILED -> emptyChecks > 0
                     ? progress()
                     : String.join("; ", waiting()) + "; other nodes that are ready: " + ready() + danger();
@@ -158,10 +160,10 @@ public final class Drain {
             }
         }
         List<String> waiting = new ArrayList<>();
-        silent.forEach((names, slots) -> waiting.add(slots + " slots wait for " + names
+        silent.forEach((names, slots) -> waiting.add(Counts.of(slots, "slot waits", "slots wait") + " for " + names
                 + " to return, to be force-removed or to be replaced"));
         if (others > 0) {
-            waiting.add(others + " slots wait for a node that can take them over");
+            waiting.add(Counts.of(others, "slot waits", "slots wait") + " for a node that can take over");
         }
         return waiting;
     }
@@ -193,7 +195,8 @@ public final class Drain {
                 .collect(Collectors.joining(", "));
         return slots.isEmpty()
                 ? ""
-                : "; " + slots.size() + " slots would lose their majority if all draining nodes stopped now: " + first
+                : "; " + Counts.of(slots.size(), "slot would lose its", "slots would lose their")
+                        + " majority if all draining nodes stopped now: " + first
                         + (slots.size() > MAX_NAMED ? ", …" : "");
     }
 

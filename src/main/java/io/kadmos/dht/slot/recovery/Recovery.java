@@ -32,6 +32,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.StateTransferTrial;
+import io.kadmos.dht.text.Counts;
 
 /**
  * Recovers slots that have permanently lost a quorum of their disks, on an operator's request (protocol.md §8).
@@ -202,7 +203,8 @@ public final class Recovery {
                 return;
             }
             if (order.intent() == Intent.FORCE_REMOVE && !losses.isEmpty()) {
-                refuse(losses.size() + " slots have no majority without this node: restore as many as you can of "
+                refuse(Counts.of(losses.size(), "slot has", "slots have")
+                        + " no majority without this node: restore as many as you can of "
                         + missing.stream().map(this::name).toList() + ", or see POST /cluster/recover");
                 return;
             }
@@ -233,8 +235,8 @@ public final class Recovery {
                         decided(transitions);
                         recover(losses.subList(batch.size(), losses.size()), then);
                     }
-                    case RecoveryDecision.Ended.Stopped(var reason) -> refuse(reason + "; " + recovered
-                            + " slots are recovered: try again");
+                    case RecoveryDecision.Ended.Stopped(var reason) ->
+                        refuse(reason + "; " + Counts.of(recovered, "slot is", "slots are") + " recovered: try again");
                 }
             });
         }
@@ -256,9 +258,9 @@ public final class Recovery {
 
         private void report(List<Member> missing, List<Loss> losses) {
             if (outdated > 0) {
-                refuse("an interrupted recovery gave " + outdated + " slots to disks that have since been lost; "
-                        + recovered
-                        + " slots are recovered: try again");
+                refuse("an interrupted recovery gave " + Counts.of(outdated, "slot")
+                        + " to disks that have since been lost; " + Counts.of(recovered, "slot is", "slots are")
+                        + " recovered: try again");
             } else {
                 done.accept(new Report(bootstrapRecord.clusterId(), missing, losses, recovered));
             }
