@@ -2,8 +2,6 @@ package io.kadmos.access;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +13,7 @@ import org.yaml.snakeyaml.nodes.Node;
 
 import io.kadmos.access.issuer.Issuer;
 import io.kadmos.dht.id.Key;
+import io.kadmos.format.Timestamps;
 
 /**
  * Parses the tokens file, which docs/reference/security.md describes. An unknown field is an error. A
@@ -110,13 +109,8 @@ final class TokensFormat {
     }
 
     private Instant expiry(Node node) {
-        String text = yaml.literal(node, "expires");
-        try {
-            return OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z").toInstant();
-        } catch (DateTimeParseException _) {
-            throw yaml.invalid(node, "expires must be a date such as 2027-06-30, or a time with its zone such as"
-                    + " 2027-06-30T12:00:00Z");
-        }
+        return Timestamps.parseTimeOrDate(yaml.literal(node, "expires")).orElseThrow(() -> yaml.invalid(node,
+                "expires must be a date such as 2027-06-30, or a time with its zone such as 2027-06-30T12:00:00Z"));
     }
 
     private List<AccessRule> rules(Node entry) {

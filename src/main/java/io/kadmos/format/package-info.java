@@ -1,4 +1,4 @@
-/** The text formats that the server and the command line client share: JSON, durations, sizes and key names. */
+/** What the server and the command line client share to read their input: JSON, times, sizes and key names. */
 @NullMarked
 package io.kadmos.format;
 

@@ -2,8 +2,6 @@ package io.kadmos.cli.access;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +21,7 @@ import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.format.Json;
 import io.kadmos.format.Quantities;
+import io.kadmos.format.Timestamps;
 
 /** {@code kadmos token}. Only {@code create} works without a cluster. */
 @Command(description = "Add, list and revoke access tokens.", subcommands = {TokenCommand.Add.class,
@@ -80,15 +79,11 @@ public final class TokenCommand implements CliAction {
         }
 
         private static Instant expiry(String text) {
-            try {
-                return Quantities.duration(text).filter(time -> time.compareTo(MAX_LIFETIME) <= 0)
-                        .map(Instant.now().truncatedTo(ChronoUnit.SECONDS)::plus)
-                        .orElseGet(() -> OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
-                                .toInstant());
-            } catch (DateTimeParseException _) {
-                throw Failure.usage("--expires must be a duration of at most 100 years such as 90d, a date such as"
-                        + " 2027-06-30, or a time such as 2027-06-30T12:00:00Z, not \"" + text + "\"");
-            }
+            return Quantities.duration(text).filter(time -> time.compareTo(MAX_LIFETIME) <= 0)
+                    .map(Instant.now().truncatedTo(ChronoUnit.SECONDS)::plus).or(() -> Timestamps.parseTimeOrDate(text))
+                    .orElseThrow(() -> Failure.usage("--expires must be a duration of at most 100 years such as 90d, a"
+                            + " date such as 2027-06-30, or a time such as 2027-06-30T12:00:00Z, not \"" + text
+                            + "\""));
         }
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.Response;
@@ -87,7 +88,7 @@ final class RestoreCheck {
     }
 
     private static void noteLock(Json line, Consumer<String> permanentLocks) {
-        if (line.text("contentType").endsWith("kadmos-lock=1") && !line.has("expiresAt")) {
+        if (Lease.isLock(line.text("contentType")) && !line.has("expiresAt")) {
             permanentLocks.accept(line.text("key"));
         }
     }

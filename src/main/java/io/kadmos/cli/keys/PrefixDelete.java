@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Probes;
 import io.kadmos.cli.common.Sizes;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.BatchLines;
@@ -15,6 +16,7 @@ import io.kadmos.client.internal.ClientFailure;
 import io.kadmos.client.internal.KeyListing;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Json;
 
 /** Deletes all keys with a prefix in batches, after a preview and a confirmation. */
@@ -39,7 +41,10 @@ final class PrefixDelete {
     }
 
     Json run(boolean isConfirmed, boolean isDryRun) {
-        requireReadable();
+        if (!Probes.isReadable(nodes, prefix)) { // the other keys would remain without any error
+            throw new Failure("nothing was deleted: the token must be allowed to read all keys that begin with "
+                    + prefix);
+        }
         var range = new KeyListing.Range(prefix, bounds.after, bounds.before, null, Long.MAX_VALUE, false);
         DeletePreview preview = new DeletePreview(prefix, terminal);
         KeyListing.forEach(nodes, range, entry -> {
@@ -48,24 +53,18 @@ final class PrefixDelete {
             preview.add(entry.text("key"));
         });
         preview.endFolder();
-        terminal.report(keys + " keys with " + Sizes.format(bytes) + " begin with " + prefix
-                + (bounds.areSet() ? " and are within the bounds" : ""));
+        terminal.report(Counts.of(keys, "key") + " with " + Sizes.format(bytes) + (keys == 1 ? " begins" : " begin")
+                + " with " + prefix + (bounds.areSet() ? " within the bounds" : ""));
         if (keys > 0 && !isDryRun) {
             terminal.confirm("Delete them?", isConfirmed);
             try {
                 deleteAll(range);
             } catch (ClientFailure failure) {
-                throw new Failure("stopped after " + deleted + " of " + keys + " keys: " + failure.getMessage());
+                throw new Failure(
+                        "stopped after " + deleted + " of " + Counts.of(keys, "key") + ": " + failure.getMessage());
             }
         }
         return new Json().put("prefix", prefix).put("keys", keys).put("bytes", bytes).put("deleted", deleted);
-    }
-
-    /** A listing omits the keys that the token may not read, and they would remain without any error. */
-    private void requireReadable() {
-        nodes.send(Request.ofKey("GET", prefix.endsWith(".") ? prefix + "-" : prefix).header("If-None-Match", "*"),
-                response -> (response.status() == 304 || response.status() == 404 ? response : response.successful())
-                        .status());
     }
 
     /** Applies the upper bound itself, so that no proxy or node that drops the parameter can widen a deletion. */
@@ -78,7 +77,7 @@ final class PrefixDelete {
             if (batch.size() >= BATCH_KEYS) {
                 delete(batch);
                 batch.clear();
-                terminal.progress(Math.min(1, (double) deleted / keys), deleted + " keys deleted");
+                terminal.progress(Math.min(1, (double) deleted / keys), Counts.of(deleted, "key") + " deleted");
             }
         });
         delete(batch);

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Terminal;
+import io.kadmos.client.internal.Lease;
 
 /** One pass of an import over its file, which either checks or writes the keys. It holds one batch in memory. */
 final class ImportPass {
@@ -100,7 +101,7 @@ final class ImportPass {
     }
 
     private void resolve(ImportEntry entry, ImportRequests.Stored stored) {
-        if (stored.isLock()) {
+        if (Lease.isLock(stored.contentType())) {
             skip(entry, "a client holds it as a lock");
         } else if (stored.isEqual()) {
             unchanged++;

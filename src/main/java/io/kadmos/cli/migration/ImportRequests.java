@@ -43,12 +43,7 @@ record ImportRequests(Nodes nodes) {
     }
 
     /** How the stored value compares with that of the file. The version is null if the key is absent or unreadable. */
-    record Stored(boolean isEqual, boolean expires, String contentType, @Nullable String version) {
-
-        boolean isLock() {
-            return contentType.endsWith("kadmos-lock=1");
-        }
-    }
+    record Stored(boolean isEqual, boolean expires, String contentType, @Nullable String version) {}
 
     /** Has the node check each put. No key both exists and is absent, so nothing is written. */
     List<Result> probe(List<ImportEntry> entries) {

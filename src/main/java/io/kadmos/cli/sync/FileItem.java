@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.format.BulkInputStream;
 
 /** A regular file, as a scan of its directory has found it. */
 record FileItem(Path path, long bytes, String version) implements SyncItem {
@@ -40,7 +41,7 @@ record FileItem(Path path, long bytes, String version) implements SyncItem {
     @Override
     public InputStream open() throws IOException {
         InputStream file = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS);
-        return new BlockStream() {
+        return new BulkInputStream() {
 
             private long left = bytes;
 

@@ -16,6 +16,7 @@ import io.kadmos.cli.common.Sizes;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.sync.KeyTimeline.Write;
 import io.kadmos.client.internal.KeyListing;
+import io.kadmos.client.internal.Lease;
 
 /** {@code kadmos history}. */
 @Command(description = "List the earlier values of a key, or the changes below a prefix, under a history policy.",
@@ -50,7 +51,7 @@ public final class HistoryCommand implements CliAction {
     private static Map<String, String> currentVersions(HistoryFolder history) {
         Map<String, String> versions = new HashMap<>();
         KeyListing.forEach(history.nodes(), history.subject(), entry -> {
-            if (!PrefixSide.isLock(entry.text("contentType"))
+            if (!Lease.isLock(entry.text("contentType"))
                     && !PrefixSide.isFolderMarker(entry.text("key"), entry.number("bytes"))) {
                 versions.put(entry.text("key"), entry.text("etag"));
             }

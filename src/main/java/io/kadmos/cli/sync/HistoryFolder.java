@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Probes;
 import io.kadmos.client.internal.KeyListing;
 import io.kadmos.client.internal.Nodes;
-import io.kadmos.client.internal.Request;
 
 /**
  * The part of a history that has the copies of one key, or of all keys below a prefix.
@@ -31,11 +31,9 @@ record HistoryFolder(Nodes nodes, String subject, String folder, @Nullable Durat
     private static final Pattern HASH = Pattern.compile("~[0-9a-f]{40}/$");
     private static final int HASH_BYTES = 42;
 
-    /** Reads the headers of the key without its value. Unlike HEAD, this gets the details of an error. */
     static HistoryFolder of(Nodes nodes, String subject) {
-        return nodes.send(Request.ofKey("GET", subject).header("If-None-Match", "*"), response -> {
-            String header = (response.status() == 304 || response.isAbsent() ? response : response.successful())
-                    .header("Kadmos-History");
+        return Probes.headers(nodes, subject, response -> {
+            String header = response.header("Kadmos-History");
             if (header == null) {
                 throw new Failure("no policy keeps a history of " + subject + "; see kadmos usage");
             }
@@ -68,7 +66,7 @@ record HistoryFolder(Nodes nodes, String subject, String folder, @Nullable Durat
 
     /** Lists the copies, those of each key oldest first. */
     List<ArchivedCopy> copies() {
-        if (!PrefixSide.isReadable(nodes, folder)) {
+        if (!Probes.isReadable(nodes, folder)) {
             throw new Failure("cannot read " + folder + ": the token must have the permission read for all of it");
         }
         List<ArchivedCopy> copies = new ArrayList<>();

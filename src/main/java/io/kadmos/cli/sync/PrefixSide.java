@@ -13,8 +13,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Probes;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.client.internal.KeyListing;
+import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.client.internal.SnapshotListing;
@@ -51,33 +53,9 @@ final class PrefixSide implements SyncSide {
         this.limits = new TransactionLimits(prefix, this::hasHistory);
     }
 
-    /** Whether the token may read every key with a prefix. A listing silently omits the others. */
-    static boolean isReadable(Nodes nodes, String prefix) {
-        return whoami(nodes)
-                .map(who -> who.text("authentication").equals("none") || who.list("rules", Json.class).stream()
-                        .anyMatch(rule -> prefix.startsWith(rule.text("prefix"))
-                                && rule.list("allow", String.class).contains("read")))
-                .orElseGet(() -> nodes.send(Request.ofKey("GET", prefix).header("If-None-Match", "*"),
-                        response -> response.status() != 403
-                                && (response.status() == 304 || response.isAbsent() || response.successful() != null)));
-    }
-
-    /** Empty behind a proxy that publishes only {@code /kv}. */
-    private static Optional<Json> whoami(Nodes nodes) {
-        return nodes.send(new Request("GET", "/auth/whoami").quick(),
-                response -> response.status() == 403 || response.status() == 404
-                        ? Optional.empty()
-                        : Optional.of(response.jsonWith("rules")));
-    }
-
     private boolean hasHistory(String key) {
-        return histories.computeIfAbsent(key, _ -> nodes.send(Request.ofKey("GET", key).header("If-None-Match", "*"),
-                response -> (response.status() == 304 || response.isAbsent() ? response : response.successful())
-                        .header("Kadmos-History") != null));
-    }
-
-    static boolean isLock(@Nullable String contentType) {
-        return contentType != null && contentType.endsWith(";kadmos-lock=1");
+        return histories.computeIfAbsent(key,
+                _ -> Probes.headers(nodes, key, response -> response.header("Kadmos-History") != null));
     }
 
     static boolean isFolderMarker(String key, long bytes) {
@@ -94,7 +72,7 @@ final class PrefixSide implements SyncSide {
 
     @Override
     public State readSource() {
-        if (!isReadable(nodes, prefix)) {
+        if (!Probes.isReadable(nodes, prefix)) {
             if (options.deletes) {
                 throw partlyReadable();
             }
@@ -106,7 +84,7 @@ final class PrefixSide implements SyncSide {
     /** A destination needs no snapshot, because each write has its condition. */
     @Override
     public State readDestination() {
-        if (options.deletes && !isReadable(nodes, prefix)) {
+        if (options.deletes && !Probes.isReadable(nodes, prefix)) {
             throw partlyReadable();
         }
         return read(false);
@@ -158,7 +136,7 @@ final class PrefixSide implements SyncSide {
             if (isExcluded.test(name) || isFolderMarker(key, entry.number("bytes"))) {
                 return;
             }
-            if (isLock(entry.text("contentType"))) {
+            if (Lease.isLock(entry.text("contentType"))) {
                 state.untouchable().put(name, "a lock");
                 return;
             }
@@ -183,7 +161,7 @@ final class PrefixSide implements SyncSide {
 
     /** The names whose keys or values exceed the limits of the node. */
     private Map<String, String> tooLarge(List<Change> changes) {
-        Json stated = whoami(nodes).orElseGet(Json::new).object("limits");
+        Json stated = Probes.whoami(nodes).orElseGet(Json::new).object("limits");
         long maxKeyBytes = stated.has("keyBytes") ? stated.number("keyBytes") : MAX_KEY_BYTES;
         long maxValueBytes = stated.has("valueBytes") ? stated.number("valueBytes") : MAX_VALUE_BYTES;
         Map<String, String> refusals = new HashMap<>();

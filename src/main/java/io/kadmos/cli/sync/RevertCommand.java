@@ -3,8 +3,6 @@ package io.kadmos.cli.sync;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +17,17 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.cli.common.CliAction;
 import io.kadmos.cli.common.ClientOptions;
 import io.kadmos.cli.common.Failure;
+import io.kadmos.cli.common.Probes;
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.cli.sync.SyncSide.Change;
 import io.kadmos.cli.sync.SyncSide.State;
+import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
+import io.kadmos.dht.text.Counts;
 import io.kadmos.format.Durations;
 import io.kadmos.format.Json;
+import io.kadmos.format.Timestamps;
 
 /** {@code kadmos revert}. */
 @Command(description = "Put earlier values of a key or prefix back. The present values join the history.", footer = {
@@ -82,7 +84,7 @@ public final class RevertCommand implements CliAction {
                         || ("/" + each.entry().text("key")).endsWith("/" + wanted))
                 .findFirst().orElseThrow(() -> new Failure(Failure.NOT_FOUND,
                         "the history of this key has no version " + wanted + "; see kadmos history"));
-        if (nodes.send(Request.ofKey("HEAD", name), response -> PrefixSide.isLock(response.header("Content-Type")))) {
+        if (nodes.send(Request.ofKey("HEAD", name), response -> Lease.isLock(response.header("Content-Type")))) {
             throw new Failure(Failure.CONDITION_FAILED, name + " is a lock, which must be released first");
         }
         Json result = nodes.send(Request.ofKey("COPY", archived.entry().text("key")).idempotent().slow()
@@ -100,20 +102,15 @@ public final class RevertCommand implements CliAction {
         if (age != null) {
             return now -> now.minus(age);
         }
-        try {
-            Instant timestamp = OffsetDateTime.parse(text.replaceFirst(" ", "T").replace(',', '.')
-                    .replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2")).toInstant();
-            return _ -> timestamp;
-        } catch (DateTimeParseException _) {
-            throw Failure.usage("--to must be an age with a unit, such as 15m, or a timestamp with a zone, such as"
-                    + " 2027-01-15T09:00:00Z, not \"" + text + "\"");
-        }
+        Instant timestamp = Timestamps.parse(text).orElseThrow(() -> Failure.usage("--to must be an age with a unit,"
+                + " such as 15m, or a timestamp with a zone, such as 2027-01-15T09:00:00Z, not \"" + text + "\""));
+        return _ -> timestamp;
     }
 
     private void revertPrefix(String folder, UnaryOperator<Instant> when, Terminal terminal) throws IOException {
         Nodes nodes = options.connect(terminal);
         HistoryFolder history = HistoryFolder.of(nodes, folder);
-        if (!history.isOfPrefix() || !PrefixSide.isReadable(nodes, folder) || !history.probeCoversLongKeys()) {
+        if (!history.isOfPrefix() || !Probes.isReadable(nodes, folder) || !history.probeCoversLongKeys()) {
             throw new Failure("the token must be allowed to read all of " + folder + ", and the prefix must be short"
                     + " enough for the names of its copies");
         }
@@ -143,7 +140,7 @@ public final class RevertCommand implements CliAction {
             synchronizer.apply(changes);
             synchronizer.verify(past);
             boolean hasAdded = changes.stream().anyMatch(change -> change.present() == null);
-            terminal.report("Reverted " + changes.size() + (changes.size() == 1 ? " key" : " keys")
+            terminal.report("Reverted " + Counts.of(changes.size(), "key")
                     + ". To undo that, revert" + (hasAdded ? " with --delete" : "") + " to "
                     + VersionTimes.text(reconstruction.timeOfPresent()));
         }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.cli.common.Failure;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
+import io.kadmos.format.BulkInputStream;
 import io.kadmos.format.Json;
 
 /** A value from a listing. What the listing lacks is read on demand, on the condition of its ETag. */
@@ -99,7 +100,7 @@ final class StoredItem implements SyncItem {
     /** Reads one range at a time, so that the value can be compared or uploaded without a temporary file. */
     @Override
     public InputStream open() {
-        return value != null ? new ByteArrayInputStream(value) : new BlockStream() {
+        return value != null ? new ByteArrayInputStream(value) : new BulkInputStream() {
 
             private final ByteBuffer range = ByteBuffer.allocate((int) Math.min(RANGE_BYTES, bytes)).limit(0);
             private long position;

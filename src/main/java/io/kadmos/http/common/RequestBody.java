@@ -6,11 +6,11 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.format.BulkInputStream;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Content;
-import io.kadmos.service.limits.BulkInputStream;
 
 /**
  * A request body that checks itself while it is read: its progress, and at its end its length and digests. A

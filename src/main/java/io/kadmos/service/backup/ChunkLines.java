@@ -1,8 +1,8 @@
 package io.kadmos.service.backup;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.format.BulkInputStream;
 import io.kadmos.service.backup.BackupLine.Chunk;
-import io.kadmos.service.limits.BulkInputStream;
 
 /**
  * The bytes of one large value, read from the chunk lines that follow its key. If the lines do not hold exactly the

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.format.BulkInputStream;
 import io.kadmos.problem.Problem;
 
 /**

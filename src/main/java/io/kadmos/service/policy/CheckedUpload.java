@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 import io.kadmos.dht.record.Body;
+import io.kadmos.format.BulkInputStream;
 import io.kadmos.service.api.Content;
-import io.kadmos.service.limits.BulkInputStream;
 import io.kadmos.service.store.ClientWrite;
 
 /** An upload whose length so far is passed to a check after each chunk and at its end. The check may wait or throw. */

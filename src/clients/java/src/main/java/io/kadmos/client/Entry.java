@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.client.internal.ClientFailure;
+import io.kadmos.client.internal.Lease;
 import io.kadmos.client.internal.Nodes;
 import io.kadmos.client.internal.Request;
 import io.kadmos.format.Json;
@@ -138,7 +139,7 @@ public final class Entry {
 
     /** The value that the holder has given to this lock; empty if the entry is not a lock with a value. */
     public Optional<String> lockValue() {
-        if (!contentType.endsWith("kadmos-lock=1")) {
+        if (!Lease.isLock(contentType)) {
             return Optional.empty();
         }
         return Json.parse(new String(value(), StandardCharsets.UTF_8)).filter(lock -> lock.isText("value"))

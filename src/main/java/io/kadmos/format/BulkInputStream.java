@@ -1,4 +1,4 @@
-package io.kadmos.service.limits;
+package io.kadmos.format;
 
 import java.io.IOException;
 import java.io.InputStream;
