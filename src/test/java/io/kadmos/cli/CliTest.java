@@ -79,7 +79,7 @@ final class CliTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"get | Missing required parameter", "stauts | Did you mean status",
             "ls | Did you mean list", "gte k | Did you mean get", "frobnicate | must be one of: status, get",
-            "--retry-for 5 get k | must be the first argument",
+            "--retry-for 5 get k | must be the first argument", "start | Did you mean serve",
             "token | a command is required", "get k --url host:8080 | http://host:8080",
             "get k --url http://me:secret@host | must not contain credentials",
             "put k v --if-match é | visible ASCII", "get k --retry-for 601 | between 0 and 600",

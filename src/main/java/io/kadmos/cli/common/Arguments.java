@@ -19,7 +19,8 @@ public final class Arguments {
 
     /** The names that other tools use for the commands. */
     private static final Map<String, String> SYNONYMS = Map.of("ls", "list", "keys", "list", "rm", "delete", "del",
-            "delete", "set", "put", "cat", "get", "export", "backup", "health", "status");
+            "delete", "set", "put", "cat", "get", "export", "backup", "health", "status", "start", "serve", "server",
+            "serve");
 
     private Arguments() {}
 

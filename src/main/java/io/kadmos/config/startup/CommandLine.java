@@ -45,8 +45,8 @@ public sealed interface CommandLine {
     Pattern OF_CLIENT = Pattern.compile("-y|--(url|(token|ca|cert|key)-file|retry-for|json|yes)(=.*)?");
     /** Matches what can only be meant as a command, unlike a file name or a setting. */
     Pattern WORD = Pattern.compile("(?s)\\p{L}[\\p{L}\\d_-]*(\\s.*)?");
-    /** The commands that start a node. */
-    Set<String> STARTS = Set.of("serve", "server", "start", "run");
+    /** The command that starts a node. */
+    String SERVE = "serve";
 
     /**
      * Parses the arguments, and never starts a node in place of a known or unknown command of the client. May block to
@@ -66,7 +66,7 @@ public sealed interface CommandLine {
         boolean hasClientOption = false;
         for (int i = 0; i < arguments.size(); i++) {
             String each = arguments.get(i);
-            boolean isWord = WORD.matcher(each).matches() && !STARTS.contains(each);
+            boolean isWord = WORD.matcher(each).matches() && !each.equals(SERVE);
             boolean mayBeValue = i > 0 && arguments.get(i - 1).matches("-[^=]+")
                     && !SWITCHES.contains(arguments.get(i - 1));
             if (isWord && (i == 0 || hasClientOption || (commands.contains(each) && !mayBeValue))) {

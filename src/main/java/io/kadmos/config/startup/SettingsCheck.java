@@ -65,7 +65,7 @@ final class SettingsCheck implements ApplicationContextInitializer<ConfigurableA
                 .map(each -> (String) each.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME))
                 .orElse("");
         List<String> others = Stream.of(arguments.split(","))
-                .filter(each -> !each.isBlank() && !CommandLine.STARTS.contains(each)).toList();
+                .filter(each -> !each.isBlank() && !each.equals(CommandLine.SERVE)).toList();
         if (!others.isEmpty()) {
             throw new SettingException("unknown argument \"" + others.getFirst() + "\": a setting must be written as"
                     + " --name=value, a file as --spring.config.additional-location=FILE, and JVM options must come"

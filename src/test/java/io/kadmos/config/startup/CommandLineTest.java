@@ -60,7 +60,7 @@ final class CommandLineTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start", "", "-", "--", "-Xmx64m", "-Dmine=1", "--mine", "--mine=1 --mine=2",
+    @ValueSource(strings = {"serve", "", "-", "--", "-Xmx64m", "-Dmine=1", "--mine", "--mine=1 --mine=2",
             "--debug --debug", "--kadmos.peer.seeds=a:1 --kadmos.peer.seeds=b:1",
             "--spring.profiles.active=a --spring.profiles.active=b"})
     void leavesOtherArgumentsToTheCheckOfTheSettings(String arguments) {
@@ -69,15 +69,14 @@ final class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ls", "GET k", "stop", "--url http://a ls", "--retry-for 5 get k", "--server.port=1 status",
-            "--debug status", "server status", "get --help"})
+            "--debug status", "serve status", "get --help", "server", "start", "run --server.port=1"})
     void startsNoNodeInPlaceOfACommand(String arguments) {
         assertThat(CommandLine.read(List.of(arguments.split(" ")), Set.of("get", "status")))
                 .isEqualTo(new CommandLine.Client());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"serve", "server", "start", "run --server.port=1", "", "kadmos-0.3.0.jar", "mine=1",
-            "--mine status"})
+    @ValueSource(strings = {"serve", "serve --server.port=1", "", "kadmos-0.3.0.jar", "mine=1", "--mine status"})
     void startsANodeIfNoArgumentIsACommandOfTheClient(String arguments) {
         assertThat(CommandLine.read(List.of(arguments.split(" ")), Set.of("get", "status")))
                 .isEqualTo(new CommandLine.OneNode());
