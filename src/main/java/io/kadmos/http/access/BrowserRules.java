@@ -1,10 +1,14 @@
 package io.kadmos.http.access;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * The rules for requests from browsers. Cross-origin requests are rejected unless their origin is allowed (CORS, the
@@ -63,8 +67,23 @@ public final class BrowserRules {
         return host.startsWith(ANY_LABEL) ? host.substring(ANY_LABEL.length()) : host;
     }
 
+    /** Clients of HTTP/1.0 may leave the header out; browsers never do. HTTP/2 has another field for it. */
+    public static String hostOf(HttpServletRequest request) {
+        String header = request.getHeader("Host");
+        if (header != null) {
+            return header;
+        }
+        return "HTTP/1.0".equals(request.getProtocol()) ? "localhost" : request.getServerName();
+    }
+
+    /** The response to a host that is not allowed. */
+    public static Problem foreignHost() {
+        return new Problem(Kind.FORBIDDEN, "the Host header names a host that this node does not accept; add the name"
+                + " to kadmos.http.allowed-hosts");
+    }
+
     /** Whether the client port serves only clients on loopback, wherever it listens. */
-    public boolean servesLoopbackOnly() {
+    boolean servesLoopbackOnly() {
         return authentication == Authentication.UNSET;
     }
 

@@ -6,9 +6,13 @@ import java.util.Collections;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+
 /**
- * Recognizes the clients on this machine. A proxy or a sidecar connects from loopback on behalf of other machines. Its
- * headers need no trust here, because they can only cause a refusal. Stateless.
+ * Enforces the authentication mode {@code auto}, in which a node serves only the clients on its own machine. A proxy or
+ * a sidecar connects from loopback on behalf of other machines. Its headers need no trust here, because they can only
+ * cause a refusal. Stateless.
  */
 public final class LocalClients {
 
@@ -16,11 +20,33 @@ public final class LocalClients {
     private static final InetAddress OF_SIDECAR = InetAddress.ofLiteral("127.0.0.6");
     private static final Pattern FORWARDED_FOR = Pattern.compile("(?i)(?:^|[,;])\\s*for=([^,;]*)");
     private static final Pattern PORT = Pattern.compile("(?<=^[0-9.]{7,15}|]):[^:]*$");
+    private static final Pattern HEALTH = Pattern.compile("/actuator/health(/.*)?");
 
     private LocalClients() {}
 
+    /**
+     * Keeps other machines, and their web pages, from a node whose operator has chosen no authentication mode. Probes
+     * are exempt.
+     *
+     * @param peer the address of the connection
+     * @throws Problem if the request is not allowed
+     */
+    public static void check(BrowserRules rules, String peer, HttpServletRequest request) {
+        if (!rules.servesLoopbackOnly() || HEALTH.matcher(request.getRequestURI()).matches()) {
+            return;
+        }
+        if (!isLocal(peer, request)) {
+            throw new Problem(Kind.FORBIDDEN, "this node serves only clients on loopback until its operator chooses"
+                    + " tokens (kadmos.http.auth.mode=token), client certificates (server.ssl.client-auth=need), or"
+                    + " full access for anyone (kadmos.http.auth.mode=none, or KADMOS_HTTP_AUTH_MODE=none)");
+        }
+        if (!rules.allowsHostWithoutToken(BrowserRules.hostOf(request), true)) {
+            throw BrowserRules.foreignHost();
+        }
+    }
+
     /** Whether the peer of a connection is on loopback, and so is every client that its request was forwarded for. */
-    public static boolean isLocal(String peer, HttpServletRequest request) {
+    static boolean isLocal(String peer, HttpServletRequest request) {
         Stream<String> listed = Stream.concat(headers(request, "X-Forwarded-For"), headers(request, "X-Real-IP"))
                 .flatMap(list -> Stream.of(list.split(",")));
         Stream<String> named = headers(request, "Forwarded").flatMap(header -> FORWARDED_FOR.matcher(header).results())

@@ -9,6 +9,8 @@ import org.apache.catalina.valves.ValveBase;
 
 import io.kadmos.access.ClientNetwork;
 import io.kadmos.access.RateLimit;
+import io.kadmos.http.access.BrowserRules;
+import io.kadmos.http.access.LocalClients;
 import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.common.EventSources;
 import io.kadmos.http.problem.ProblemWriter;
@@ -25,10 +27,10 @@ final class AccessValve extends ValveBase {
 
     private final RateLimit limit;
     private final TokenAuthorization authorization;
-    private final BrowserValve browsers;
+    private final BrowserRules browsers;
     private final ProblemWriter problems;
 
-    AccessValve(RateLimit limit, TokenAuthorization authorization, BrowserValve browsers, ProblemWriter problems) {
+    AccessValve(RateLimit limit, TokenAuthorization authorization, BrowserRules browsers, ProblemWriter problems) {
         super(true);
         this.limit = limit;
         this.authorization = authorization;
@@ -44,8 +46,9 @@ final class AccessValve extends ValveBase {
                     limit.count(ClientNetwork.of(request.getRemoteAddr()));
                 }
                 authorization.requireSafeguards(request);
-                browsers.checkLoopback(request);
-                authorization.check(request, () -> browsers.allowsHostWithoutToken(request));
+                LocalClients.check(browsers, request.getPeerAddr(), request);
+                authorization.check(request, () -> browsers.allowsHostWithoutToken(BrowserRules.hostOf(request),
+                        BrowserValve.listensOnLoopbackOnly(request)));
                 authorization.requireSafeguards(request); // the node may have joined while the request waited
             }
         } catch (Problem problem) {

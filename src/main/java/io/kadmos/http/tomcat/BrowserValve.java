@@ -11,7 +11,6 @@ import org.apache.coyote.AbstractProtocol;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.http.access.LocalClients;
 import io.kadmos.http.access.Sender;
 import io.kadmos.http.common.Routes;
 import io.kadmos.http.problem.ProblemWriter;
@@ -35,7 +34,6 @@ final class BrowserValve extends ValveBase {
     /** Two hours, the longest that common browsers cache a preflight. Each request is still checked. */
     private static final String MAX_AGE_SECONDS = "7200";
     private static final Pattern PAGES = Pattern.compile("/|/console|/console/.*");
-    private static final Pattern HEALTH = Pattern.compile("/actuator/health(/.*)?");
 
     private final BrowserRules rules;
     private final Routes routes;
@@ -60,8 +58,8 @@ final class BrowserValve extends ValveBase {
         }
         if (response.isError()) { // it is refused already, and the page may read why
             getNext().invoke(request, response);
-        } else if (!rules.allowsHost(host(request), listensOnLoopbackOnly(request))) {
-            problems.write(foreignHost(), request, response);
+        } else if (!rules.allowsHost(BrowserRules.hostOf(request), listensOnLoopbackOnly(request))) {
+            problems.write(BrowserRules.foreignHost(), request, response);
         } else if (sender.foreign() && allowed == null && !isLinkToPages(request)) {
             problems.write(new Problem(Kind.FORBIDDEN, "cross-origin requests are not allowed from this origin; add the"
                     + " origin to kadmos.http.allowed-origins"), request, response);
@@ -70,35 +68,6 @@ final class BrowserValve extends ValveBase {
         } else {
             getNext().invoke(request, response);
         }
-    }
-
-    /**
-     * Keeps other machines, and their web pages, from a node whose operator has chosen no authentication mode. Both the
-     * connection and any client that a proxy reports must be on loopback. Probes are exempt.
-     *
-     * @throws Problem if the request is not allowed
-     */
-    void checkLoopback(Request request) {
-        if (!rules.servesLoopbackOnly() || HEALTH.matcher(request.getRequestURI()).matches()) {
-            return;
-        }
-        if (!LocalClients.isLocal(request.getPeerAddr(), request)) {
-            throw new Problem(Kind.FORBIDDEN, "this node serves only clients on loopback until its operator chooses"
-                    + " tokens (kadmos.http.auth.mode=token), client certificates (server.ssl.client-auth=need), or"
-                    + " full access for anyone (kadmos.http.auth.mode=none, or KADMOS_HTTP_AUTH_MODE=none)");
-        }
-        if (!rules.allowsHostWithoutToken(host(request), true)) {
-            throw foreignHost();
-        }
-    }
-
-    private static Problem foreignHost() {
-        return new Problem(Kind.FORBIDDEN, "the Host header names a host that this node does not accept; add the name"
-                + " to kadmos.http.allowed-hosts");
-    }
-
-    boolean allowsHostWithoutToken(Request request) {
-        return rules.allowsHostWithoutToken(host(request), listensOnLoopbackOnly(request));
     }
 
     /** The origin if it is allowed. An image or a script of another page comes without one, and cannot be allowed. */
@@ -136,16 +105,7 @@ final class BrowserValve extends ValveBase {
                 && PAGES.matcher(request.getRequestURI()).matches();
     }
 
-    /** Clients of HTTP/1.0 may leave the header out; browsers never do. HTTP/2 has another field for it. */
-    private static String host(Request request) {
-        String header = request.getHeader("Host");
-        if (header != null) {
-            return header;
-        }
-        return "HTTP/1.0".equals(request.getProtocol()) ? "localhost" : request.getServerName();
-    }
-
-    private static boolean listensOnLoopbackOnly(Request request) {
+    static boolean listensOnLoopbackOnly(Request request) {
         InetAddress address = request.getConnector().getProtocolHandler() instanceof AbstractProtocol<?> protocol
                 ? protocol.getAddress()
                 : null;

@@ -51,9 +51,8 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
 
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
-        BrowserValve browserValve = new BrowserValve(browsers, routes, problems);
-        factory.addEngineValves(requests, new EdgeValve(problems, routes), browserValve,
-                new AccessValve(limit, authorization, browserValve, problems));
+        factory.addEngineValves(requests, new EdgeValve(problems, routes), new BrowserValve(browsers, routes, problems),
+                new AccessValve(limit, authorization, browsers, problems));
         factory.addConnectorCustomizers(TomcatEdge::leavePathsAlone);
         guard(factory, problems);
     }
