@@ -6,6 +6,7 @@ import java.util.Optional;
 import io.kadmos.dht.membership.MembershipStatus;
 import io.kadmos.dht.membership.clock.Skew;
 import io.kadmos.dht.node.Readiness.Reason;
+import io.kadmos.dht.record.Safeguards;
 import io.kadmos.dht.storage.MonitoredDisk;
 
 /** Determines the readiness of a node by choosing the most informative of the reasons that apply. Pure. */
@@ -29,6 +30,17 @@ final class ReadinessRule {
             + " kadmos.storage.high-watermark: keys with a replica on this node cannot grow until space is freed; reads"
             + " and deletes still work");
 
+    /** The node lacks the authentication mode that its disk requires (protocol.md D6). */
+    private static final Readiness LACKS_MODE = new Readiness(Reason.UNPROTECTED, "this node serves no keys, because it"
+            + " has required tokens before or has joined a cluster that did; restart it with"
+            + " kadmos.http.auth.mode=token and kadmos.http.auth.tokens-file, or with kadmos.http.auth.mode=none to"
+            + " admit anyone");
+
+    /** The node lacks the policies file that its disk requires. */
+    private static final Readiness LACKS_POLICIES = new Readiness(Reason.UNPROTECTED, "this node serves no keys,"
+            + " because all other nodes had a policies file when it joined; restart it with a copy of their file as"
+            + " kadmos.policies.file");
+
     /** Disk operations neither complete nor fail. */
     private static final Readiness DISK_STALLED = new Readiness(Reason.DISK_STALLED, "a disk read or write has been"
             + " stalled for seconds without an error; check the volume and the kernel log; the node resumes serving as"
@@ -49,6 +61,13 @@ final class ReadinessRule {
     private static final List<Reason> LACKING_PEERS = List.of(Reason.FORMING, Reason.JOINING, Reason.ISOLATED);
 
     private ReadinessRule() {}
+
+    /** Why a node with these safeguards must serve no keys; empty if it may serve them. */
+    static Optional<Readiness> unprotected(Safeguards safeguards) {
+        return safeguards.lacksAny()
+                ? Optional.of(safeguards.lacksMode() ? LACKS_MODE : LACKS_POLICIES)
+                : Optional.empty();
+    }
 
     /** Names the seeds without an address first, if they can explain why this node lacks other nodes. */
     static Readiness withUnresolvedSeeds(Readiness judged, List<String> seeds) {

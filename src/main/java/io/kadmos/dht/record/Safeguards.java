@@ -70,16 +70,8 @@ public record Safeguards(int bits) {
         return hasAny(NEEDS_POLICIES) && !hasAny(POLICIES);
     }
 
-    /** Why the node must serve no keys, and what to do; empty if it may serve them. */
-    public Optional<String> refusal() {
-        if (lacksMode()) {
-            return Optional.of("this node serves no keys, because it has required tokens before or has joined a cluster"
-                    + " that did; restart it with kadmos.http.auth.mode=token and kadmos.http.auth.tokens-file, or with"
-                    + " kadmos.http.auth.mode=none to admit anyone");
-        }
-        return lacksPolicies()
-                ? Optional.of("this node serves no keys, because all other nodes had a policies file when it joined;"
-                        + " restart it with a copy of their file as kadmos.policies.file")
-                : Optional.empty();
+    /** Whether the disk requires any setting that the node lacks, so that the node must serve no keys. */
+    public boolean lacksAny() {
+        return lacksMode() || lacksPolicies();
     }
 }

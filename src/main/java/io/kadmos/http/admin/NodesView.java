@@ -56,7 +56,7 @@ public record NodesView(List<Node> nodes) {
     }
 
     private static @Nullable String fault(Safeguards node, boolean othersHaveTokens) {
-        if (node.refusal().isPresent()) {
+        if (node.lacksAny()) {
             return node.lacksMode() ? "lacks-mode" : "lacks-policies";
         }
         return othersHaveTokens && !node.demandsTokens() ? "admits-anyone" : null;

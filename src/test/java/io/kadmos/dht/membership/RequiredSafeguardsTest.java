@@ -40,10 +40,10 @@ final class RequiredSafeguardsTest {
     void servingNodesKeepServingWhileTheOthersGetTokensAndPolicies() {
         List<Resident> cluster = start(NONE, NONE, NONE);
         cluster.subList(0, 2).forEach(each -> restart(each, BOTH));
-        assertThat(safeguards(cluster.getLast()).refusal()).isEmpty();
+        assertThat(safeguards(cluster.getLast()).lacksAny()).isFalse();
 
         restart(cluster.getLast(), NONE);
-        assertThat(safeguards(cluster.getLast()).refusal()).isEmpty();
+        assertThat(safeguards(cluster.getLast()).lacksAny()).isFalse();
     }
 
     @Test
@@ -58,11 +58,11 @@ final class RequiredSafeguardsTest {
     void aPoliciesFileIsNoLongerRequiredOnceAnotherMemberServesWithoutIt() {
         Resident first = start(BOTH, BOTH, BOTH).getFirst();
         Resident joiner = start(Safeguards.TOKENS).getFirst();
-        assertThat(safeguards(joiner).refusal()).isPresent();
+        assertThat(safeguards(joiner).lacksAny()).isTrue();
 
         restart(first, Safeguards.TOKENS);
 
-        assertThat(List.of(first, joiner)).allMatch(each -> safeguards(each).refusal().isEmpty());
+        assertThat(List.of(first, joiner)).noneMatch(each -> safeguards(each).lacksAny());
     }
 
     private List<Resident> start(Safeguards... settings) {
