@@ -154,7 +154,7 @@ public final class LockService {
                         options, new ClientWrite.Apply(acquisition)));
         if (outcome instanceof Written written) {
             if (written.applied().isReplay() && options.idempotencyKey().isPresent()) {
-                repetitions.requireSameHolder(requester, key, written, holder.value(),
+                requireSameHolder(requester, key, written, holder.value(),
                         leaseOf(options.idempotencyKey().get(), key));
             }
             requester.audit().ended(requester.principal(), "LOCK", key, new KeyAudit.Changed(written.applied()));
@@ -257,12 +257,30 @@ public final class LockService {
         states.requireNoState(requester, key);
     }
 
+    /**
+     * Checks a repeated LOCK. Renewals change the version of a lock, but its lease still shows which request has
+     * acquired it. A PATCH may have changed all of its value but the {@code ID}.
+     *
+     * @param lease the one that the idempotency key gives a new lock
+     * @throws Problem if the first attempt has acquired the lock for another holder
+     */
+    private void requireSameHolder(Requester requester, Key key, Written written, Bytes sent, Lease lease)
+            throws IOException {
+        RepeatedWrites.Comparison hasHolder = first -> LiteralJson.isEquivalent(first.value(), sent);
+        Body granted = written.applied().value();
+        if ((granted != null && !hasHolder.matches(granted)) || repetitions
+                .requireFirstValue(requester, key, written, hasHolder)
+                .filter(lock -> lease.isOn(lock) && !mayBeSameHolder(sent, lock.value())).isPresent()) {
+            throw RepeatedWrites.reused();
+        }
+    }
+
     static boolean isSameHolder(Bytes claim, Bytes stored) {
         return claim.equals(stored) || id(claim).filter(id -> id(stored).equals(Optional.of(id))).isPresent();
     }
 
     /** Like {@link #isSameHolder}, for a retry, whose client may have serialized its JSON again. */
-    static boolean mayBeSameHolder(Bytes claim, Bytes stored) {
+    private static boolean mayBeSameHolder(Bytes claim, Bytes stored) {
         return isSameHolder(claim, stored) || LiteralJson.isEquivalent(claim, stored);
     }
 

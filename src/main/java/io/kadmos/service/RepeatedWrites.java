@@ -22,8 +22,6 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
-import io.kadmos.service.value.Lease;
-import io.kadmos.service.value.LiteralJson;
 import io.kadmos.service.value.Representation;
 import io.kadmos.service.value.ValueUpdate;
 
@@ -88,30 +86,15 @@ record RepeatedWrites(KeyOperations store, LargeValues large) {
         return written;
     }
 
-    /**
-     * Checks a repeated LOCK. Renewals change the version of a lock, but its lease still shows which request has
-     * acquired it. A PATCH may have changed all of its value but the {@code ID}.
-     *
-     * @param lease the one that the idempotency key gives a new lock
-     * @throws Problem if the first attempt has acquired the lock for another holder
-     */
-    void requireSameHolder(Requester requester, Key key, Written written, Bytes sent, Lease lease) throws IOException {
-        Comparison hasHolder = first -> LiteralJson.isEquivalent(first.value(), sent);
-        Body granted = written.applied().value();
-        if ((granted != null && !hasHolder.matches(granted)) || requireFirstValue(requester, key, written, hasHolder)
-                .filter(lock -> lease.isOn(lock) && !LockService.mayBeSameHolder(sent, lock.value())).isPresent()) {
-            throw reused();
-        }
-    }
-
+    /** Tests whether a repetition can have stored a value. */
     @FunctionalInterface
-    private interface Comparison {
+    interface Comparison {
 
         boolean matches(Body first) throws IOException;
     }
 
     /** Compares a repetition with the key's value if that is the first attempt's. Returns the value in any case. */
-    private Optional<Body> requireFirstValue(Requester requester, Key key, Written written, Comparison sent)
+    Optional<Body> requireFirstValue(Requester requester, Key key, Written written, Comparison sent)
             throws IOException {
         try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             Body first = found.get().filter(value -> value.version().equals(written.applied().version()))
@@ -123,7 +106,8 @@ record RepeatedWrites(KeyOperations store, LargeValues large) {
         }
     }
 
-    private static Problem reused() {
+    /** The response to other content. */
+    static Problem reused() {
         return new Problem(Kind.IDEMPOTENCY_KEY_REUSED, "an earlier request with this Idempotency-Key has stored"
                 + " another value; a new value must have a new Idempotency-Key");
     }
