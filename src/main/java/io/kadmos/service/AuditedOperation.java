@@ -17,18 +17,20 @@ import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
 
 /** Checks the permission for one operation on a key, runs it, and reports the result to the audit log. */
-record AuditedOperation(Requester requester, Action action, Key key, String name) {
+public record AuditedOperation(Requester requester, Action action, Key key, String name) {
 
-    AuditedOperation(Requester requester, Action action, Key key) {
+    public AuditedOperation(Requester requester, Action action, Key key) {
         this(requester, action, key, action == Action.READ ? "GET" : action.name());
     }
 
+    /** The operation itself. */
     @FunctionalInterface
-    interface Step<T, E extends Exception> {
+    public interface Step<T, E extends Exception> {
         T run() throws E;
     }
 
-    Written write(Step<Written, IOException> write) throws IOException {
+    /** Runs a write that blocks. */
+    public Written write(Step<Written, IOException> write) throws IOException {
         Written written = authorized(write);
         changed(written);
         return written;

@@ -51,7 +51,7 @@ public final class CopyService {
     /** What to copy or move, and whether an existing destination is replaced. */
     public record Transfer(Key source, Key destination, boolean isMove, boolean overwrites) {
 
-        @Nullable Key movedFrom() {
+        public @Nullable Key movedFrom() {
             return isMove ? source : null;
         }
 
@@ -60,7 +60,8 @@ public final class CopyService {
                     && (!isMove || principal.allows(Action.DELETE, source));
         }
 
-        void authorize(Principal principal) {
+        /** Checks the permissions for both keys. */
+        public void authorize(Principal principal) {
             principal.require(Action.READ, source);
             principal.require(Action.PUT, destination);
             if (isMove) {

@@ -101,7 +101,7 @@ public final class EarlierAttempts {
     }
 
     /** Records the success of the DELETE of a folder that has left its absent marker alone. */
-    void rememberFolderDelete(Requester requester, Key folder, Optional<String> idempotencyKey) {
+    public void rememberFolderDelete(Requester requester, Key folder, Optional<String> idempotencyKey) {
         store.idempotency().rememberUnchanged(deleteOf(requester, folder, idempotencyKey));
     }
 
@@ -117,14 +117,14 @@ public final class EarlierAttempts {
     }
 
     /** Records the success of a transfer that has to leave the marker of its destination as it is. */
-    void rememberTransfer(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
+    public void rememberTransfer(Requester requester, Transfer folders, Optional<String> idempotencyKey) {
         store.idempotency().rememberUnchanged(lastWriteOf(requester, folders, idempotencyKey));
     }
 
     /**
      * The idempotency key of the write that clears the destination's marker. Like an operation ID, it never changes.
      */
-    static Optional<String> keyOfLastMarker(Transfer folders, Optional<String> idempotencyKey) {
+    public static Optional<String> keyOfLastMarker(Transfer folders, Optional<String> idempotencyKey) {
         return idempotencyKey
                 .map(given -> given + (folders.isMove() ? " MOVE " : " COPY ") + folders.source().id().hex());
     }

@@ -30,7 +30,7 @@ import io.kadmos.service.value.ValueUpdate;
  * attempt stores nothing for this purpose, so a repetition is compared with the key's value, if that is still the first
  * attempt's. Thread-safe; blocks only for a repetition.
  */
-record RepeatedWrites(KeyOperations store, LargeValues large) {
+public record RepeatedWrites(KeyOperations store, LargeValues large) {
 
     /** A stream that remembers enough to compare the bytes that have passed. */
     static CheckedInputStream checksummed(InputStream bytes) {
@@ -88,13 +88,13 @@ record RepeatedWrites(KeyOperations store, LargeValues large) {
 
     /** Tests whether a repetition can have stored a value. */
     @FunctionalInterface
-    interface Comparison {
+    public interface Comparison {
 
         boolean matches(Body first) throws IOException;
     }
 
     /** Compares a repetition with the key's value if that is the first attempt's. Returns the value in any case. */
-    Optional<Body> requireFirstValue(Requester requester, Key key, Written written, Comparison sent)
+    public Optional<Body> requireFirstValue(Requester requester, Key key, Written written, Comparison sent)
             throws IOException {
         try (var found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             Body first = found.get().filter(value -> value.version().equals(written.applied().version()))
@@ -107,7 +107,7 @@ record RepeatedWrites(KeyOperations store, LargeValues large) {
     }
 
     /** The response to other content. */
-    static Problem reused() {
+    public static Problem reused() {
         return new Problem(Kind.IDEMPOTENCY_KEY_REUSED, "an earlier request with this Idempotency-Key has stored"
                 + " another value; a new value must have a new Idempotency-Key");
     }

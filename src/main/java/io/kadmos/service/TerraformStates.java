@@ -29,9 +29,9 @@ import io.kadmos.service.value.Representation;
  * and its lock, but here a lock is the value of its key. A state is recognized by its content, because a lock that was
  * created with PUT has no lock mark either. Thread-safe.
  */
-record TerraformStates(KeyOperations store, LargeValues large) {
+public record TerraformStates(KeyOperations store, LargeValues large) {
 
-    static final String MISCONFIGURATION = "this key holds a Terraform state, not a lock; lock_address and"
+    public static final String MISCONFIGURATION = "this key holds a Terraform state, not a lock; lock_address and"
             + " unlock_address must name another key than address";
 
     /** The members that identify a state come first. */
@@ -48,7 +48,7 @@ record TerraformStates(KeyOperations store, LargeValues large) {
     }
 
     /** Repeats the reason in the member {@code ID}, which is all that Terraform shows of a rejected lock request. */
-    static Problem visible(Problem problem) {
+    public static Problem visible(Problem problem) {
         return problem.with("ID", "none (" + problem.getMessage() + ")");
     }
 
@@ -57,7 +57,7 @@ record TerraformStates(KeyOperations store, LargeValues large) {
      *
      * @throws Problem if it holds a state
      */
-    void requireNoState(Requester requester, Key key) throws IOException {
+    public void requireNoState(Requester requester, Key key) throws IOException {
         try (Reserved<Optional<Read.Value>> found = store.read(requester, key, Consistency.LINEARIZABLE)) {
             requireNoState(requester, found.get());
         }
@@ -68,13 +68,14 @@ record TerraformStates(KeyOperations store, LargeValues large) {
      *
      * @throws Problem if it is a state
      */
-    void requireNoState(Requester requester, Optional<Read.Value> found) throws IOException {
+    public void requireNoState(Requester requester, Optional<Read.Value> found) throws IOException {
         if (found.isPresent() && isState(found.get().body(), requester)) {
             throw visible(new Problem(Kind.UNSUITABLE_VALUE, MISCONFIGURATION));
         }
     }
 
-    boolean isState(Body body, Requester requester) throws IOException {
+    /** Whether a value is a state. Reads the first chunk of a large value. */
+    public boolean isState(Body body, Requester requester) throws IOException {
         if (Marks.isLock(body)) {
             return false;
         }

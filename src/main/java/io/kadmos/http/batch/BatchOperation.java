@@ -8,7 +8,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.service.api.WriteOptions;
 
 /** The operation of one batch line. */
-sealed interface BatchOperation {
+public sealed interface BatchOperation {
 
     Key key();
 

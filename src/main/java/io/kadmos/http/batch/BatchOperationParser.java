@@ -30,7 +30,7 @@ import io.kadmos.service.value.ValueMembers;
  * rejected, because a write must not ignore a misspelled condition. Thread-safe.
  */
 @Component
-final class BatchOperationParser {
+public final class BatchOperationParser {
 
     private final JsonMapper json;
     private final KeyNames keys;
@@ -72,7 +72,7 @@ final class BatchOperationParser {
      *
      * @throws Problem if they are malformed
      */
-    BatchOperation parse(LineMembers members) {
+    public BatchOperation parse(LineMembers members) {
         Optional<Key> get = members.text("get").map(keys::of);
         Optional<Key> put = members.text("put").map(keys::of);
         Optional<Key> delete = members.text("delete").map(keys::of);
@@ -92,7 +92,7 @@ final class BatchOperationParser {
      *
      * @throws Problem if there is none
      */
-    Key key(String name) {
+    public Key key(String name) {
         return keys.of(name);
     }
 

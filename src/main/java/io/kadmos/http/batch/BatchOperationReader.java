@@ -33,7 +33,7 @@ import io.kadmos.service.value.LineReader;
  * {@link BatchWindow} allows it and the previous operation on its key has finished. Reading never waits for the client
  * to consume results, so a client may send everything first. Not thread-safe.
  */
-final class BatchOperationReader {
+public final class BatchOperationReader {
 
     /** The memory that a pending line needs in addition to its value: its key, futures or problem. */
     private static final int LINE_OVERHEAD_BYTES = 1024;
@@ -67,7 +67,7 @@ final class BatchOperationReader {
 
     /** What all batches of a node share. */
     @Component
-    record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission,
+    public record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission,
             KeyValueService service, RateLimit rate, GatewaySettings settings) {
 
         Parts below(String proxyPrefix) {

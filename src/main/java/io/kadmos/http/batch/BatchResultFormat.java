@@ -44,7 +44,7 @@ import io.kadmos.service.value.ValueMembers;
  * problem. A result carries what a single request returns in its status and headers. Thread-safe.
  */
 @Component
-final class BatchResultFormat {
+public final class BatchResultFormat {
 
     private static final int OK = 200;
     private static final int CREATED = 201;
@@ -95,7 +95,7 @@ final class BatchResultFormat {
      *
      * @throws Problem if the key does not exist
      */
-    SequencedMap<String, Object> members(Optional<Value> found) {
+    public SequencedMap<String, Object> members(Optional<Value> found) {
         Value value = found.orElseThrow(() -> Outcomes.notFound(Consistency.LINEARIZABLE));
         if (Manifest.isIn(value.body())) {
             throw new Problem(Kind.VALUE_TOO_LARGE, "a batch returns values of at most " + Body.MAX_VALUE_BYTES
@@ -114,13 +114,13 @@ final class BatchResultFormat {
     }
 
     /** The result of a write. */
-    SequencedMap<String, Object> members(boolean isDelete, Written written) {
+    public SequencedMap<String, Object> members(boolean isDelete, Written written) {
         return members(isDelete, written.applied(),
                 written.hasChanged() ? Map.of("replicas", written.durable() + "/" + written.replicas()) : Map.of());
     }
 
     /** The result of a write in a transaction, which reports no replicas. */
-    SequencedMap<String, Object> members(boolean isDelete, Applied applied) {
+    public SequencedMap<String, Object> members(boolean isDelete, Applied applied) {
         return members(isDelete, applied, Map.of());
     }
 

@@ -31,6 +31,7 @@ import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.ResponseBody;
 import io.kadmos.http.common.ValueResponse;
 import io.kadmos.http.listing.Listings;
+import io.kadmos.http.lock.Locks;
 import io.kadmos.http.watch.LongPolls;
 import io.kadmos.http.watch.Streams;
 import io.kadmos.http.webdav.Destinations;

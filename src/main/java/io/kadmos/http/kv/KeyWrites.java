@@ -24,11 +24,11 @@ import io.kadmos.http.common.RequestBody;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.HolderGuard;
 import io.kadmos.service.KeyValueService;
-import io.kadmos.service.LockService;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.lock.HolderGuard;
+import io.kadmos.service.lock.LockService;
 import io.kadmos.service.value.MergePatch;
 import io.kadmos.service.value.ValueUpdate;
 

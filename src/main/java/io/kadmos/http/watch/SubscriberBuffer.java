@@ -36,7 +36,7 @@ import io.kadmos.service.limits.MemoryBudget;
  * Either side may end the subscription at any time, even before {@link #begin}, and the first reason is kept. The queue
  * exists only while changes are pending, which keeps idle subscribers cheap.
  */
-final class SubscriberBuffer implements Subscriber {
+public final class SubscriberBuffer implements Subscriber {
 
     private final MemoryBudget budget;
     private final Runnable folded;
@@ -52,13 +52,13 @@ final class SubscriberBuffer implements Subscriber {
      *
      * @param folded runs when a pending change is replaced by a newer one; must not block
      */
-    SubscriberBuffer(MemoryBudget budget, Runnable folded) {
+    public SubscriberBuffer(MemoryBudget budget, Runnable folded) {
         this.budget = budget;
         this.folded = folded;
     }
 
     /** Subscribes, unless the buffer has already ended. */
-    void begin(Watches follows, WatchedKeys keys, long since) {
+    public void begin(Watches follows, WatchedKeys keys, long since) {
         begin(follows, keys, ResumePoint.at(since));
     }
 
@@ -87,12 +87,12 @@ final class SubscriberBuffer implements Subscriber {
     }
 
     /** Waits until the subscription is live, has ended, or the time is up. */
-    synchronized void awaitStart(long untilNanos) {
+    public synchronized void awaitStart(long untilNanos) {
         await(() -> isLive || end != null, untilNanos);
     }
 
     /** Waits until there is a change to take, the subscription has ended, or the time is up. */
-    synchronized void awaitPending(long untilNanos) {
+    public synchronized void awaitPending(long untilNanos) {
         await(() -> pending != null || end != null, untilNanos);
     }
 
@@ -152,12 +152,12 @@ final class SubscriberBuffer implements Subscriber {
     }
 
     /** Removes up to {@code most} changes. The caller must call {@link #sent} before taking more. */
-    synchronized List<KeyChange> take(int most) {
+    public synchronized List<KeyChange> take(int most) {
         return pending == null ? List.of() : pending.take(most);
     }
 
     /** The client has been sent what was taken. */
-    synchronized void sent(KeyChange last) {
+    public synchronized void sent(KeyChange last) {
         position = last.point();
         if (pending != null) {
             pending.releaseSent();
@@ -180,12 +180,12 @@ final class SubscriberBuffer implements Subscriber {
     }
 
     /** Whether the subscription has ended. */
-    synchronized boolean hasEnded() {
+    public synchronized boolean hasEnded() {
         return end != null;
     }
 
     /** Cancels the subscription and releases its memory. */
-    synchronized void end() {
+    public synchronized void end() {
         if (end == null) {
             end = End.CLOSED;
             notifyAll();

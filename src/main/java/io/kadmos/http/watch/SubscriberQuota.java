@@ -29,7 +29,7 @@ public final class SubscriberQuota implements SmartLifecycle {
     }
 
     /** A subscriber, compared by identity. */
-    interface Client {
+    public interface Client {
 
         /** Where it is. Never changes. */
         ClientNetwork network();
@@ -43,7 +43,7 @@ public final class SubscriberQuota implements SmartLifecycle {
      *
      * @throws Problem if the quota is exhausted
      */
-    void enter(Client client) {
+    public void enter(Client client) {
         List<Client> displaced = new ArrayList<>();
         synchronized (this) {
             if (isClosed) {
@@ -57,7 +57,7 @@ public final class SubscriberQuota implements SmartLifecycle {
     }
 
     /** Lets a client go; without effect if it has left. */
-    synchronized void leave(Client client) {
+    public synchronized void leave(Client client) {
         clients.remove(client.network(), client);
     }
 

@@ -22,8 +22,8 @@ import io.kadmos.http.common.ValueResponse;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.FolderService;
 import io.kadmos.service.KeyValueService;
+import io.kadmos.service.folder.FolderService;
 import io.kadmos.service.limits.Admission;
 
 /**

@@ -34,12 +34,12 @@ import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.CopyService;
 import io.kadmos.service.CopyService.Transfer;
 import io.kadmos.service.EarlierAttempts;
-import io.kadmos.service.FolderService;
-import io.kadmos.service.FolderService.Failure;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Queueing;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.folder.FolderService;
+import io.kadmos.service.folder.FolderService.Failure;
 import io.kadmos.service.limits.Reserved;
 
 /** Handles the requests under {@code /dav/} that change files and folders. Thread-safe. */
@@ -284,8 +284,10 @@ final class DavWrites {
             exchange.response().setStatus(status);
         } else if (!result.hasChangedFiles() || UserAgents.isRclone(exchange.request())) { // 207 passes for a success
             Failure first = failures.getFirst();
-            throw first.problem().withDetail(Counts.of(failures.size(), "key") + " failed, such as " + first.key().text() + ": "
-                    + first.problem().getMessage()).with("outcome", "unknown");
+            throw first.problem()
+                    .withDetail(Counts.of(failures.size(), "key") + " failed, such as " + first.key().text() + ": "
+                            + first.problem().getMessage())
+                    .with("outcome", "unknown");
         } else {
             MultiStatus document = multiStatus(exchange, PropertyRequest.ALL);
             for (Failure each : failures) {

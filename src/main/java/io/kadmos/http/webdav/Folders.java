@@ -26,8 +26,8 @@ import io.kadmos.http.common.ListingStreams;
 import io.kadmos.http.problem.UserAgents;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.FolderService;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.folder.FolderService;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
 

@@ -25,7 +25,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Node;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
-import io.kadmos.service.LockTickets;
+import io.kadmos.service.lock.LockTickets;
 import io.kadmos.service.store.NodeCalls;
 
 /** Tests waiting for a lock. The test sets the clock of the tickets, and plays the other gateway. */

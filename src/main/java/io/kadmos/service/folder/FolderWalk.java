@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.folder;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,9 +19,10 @@ import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.FolderService.Failure;
-import io.kadmos.service.FolderService.Result;
+import io.kadmos.service.KeyValueService;
 import io.kadmos.service.api.Requester;
+import io.kadmos.service.folder.FolderService.Failure;
+import io.kadmos.service.folder.FolderService.Result;
 import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.RetryPolicy;
 

@@ -1,4 +1,4 @@
-package io.kadmos.http.batch;
+package io.kadmos.http.transaction;
 
 import java.util.ArrayList;
 import java.util.Comparator;

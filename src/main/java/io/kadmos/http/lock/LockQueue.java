@@ -1,4 +1,4 @@
-package io.kadmos.http.watch;
+package io.kadmos.http.lock;
 
 import java.util.Comparator;
 import java.util.NavigableSet;
@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.service.LockTickets;
+import io.kadmos.service.lock.LockTickets;
 
 /** The requests that wait for one lock at this gateway, in the order of their tickets. Thread-safe; blocks. */
 final class LockQueue {

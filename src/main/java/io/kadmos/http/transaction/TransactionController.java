@@ -1,4 +1,4 @@
-package io.kadmos.http.batch;
+package io.kadmos.http.transaction;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import jakarta.servlet.http.HttpServletRequest;
@@ -18,6 +18,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Committed;
 import io.kadmos.dht.register.transaction.TransactionOutcome.Result;
+import io.kadmos.http.batch.BatchOperationReader;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;

@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.folder;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,10 +15,12 @@ import io.kadmos.format.KeyNames;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.CopyService;
 import io.kadmos.service.CopyService.Transfer;
-import io.kadmos.service.FolderService.Result;
+import io.kadmos.service.EarlierAttempts;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.folder.FolderService.Result;
 import io.kadmos.service.policy.Policy;
 import io.kadmos.service.value.FolderMarker;
 import io.kadmos.service.value.FolderMarker.Role;

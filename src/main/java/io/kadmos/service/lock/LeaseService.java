@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.lock;
 
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -24,6 +24,8 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.AuditedOperation;
+import io.kadmos.service.ClusterService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;

@@ -1,4 +1,4 @@
-package io.kadmos.http.watch;
+package io.kadmos.http.lock;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
@@ -22,15 +22,19 @@ import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.http.watch.LongPolls;
+import io.kadmos.http.watch.SubscriberBuffer;
+import io.kadmos.http.watch.SubscriberQuota;
+import io.kadmos.http.watch.Watches;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.LockService;
-import io.kadmos.service.LockService.Result;
-import io.kadmos.service.LockTickets;
 import io.kadmos.service.api.RequestActivity;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.lock.LockService;
+import io.kadmos.service.lock.LockService.Result;
+import io.kadmos.service.lock.LockTickets;
 
 /**
  * Waits for a lock, {@code LOCK /kv/{key}?wait=30s}, and grants it in the order of arrival.

@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.folder;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.kadmos.http.batch;
+package io.kadmos.http.transaction;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +17,8 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.transaction.Transaction;
 import io.kadmos.dht.register.transaction.Transaction.Comparison;
 import io.kadmos.dht.register.transaction.Transaction.Step;
+import io.kadmos.http.batch.BatchOperation;
+import io.kadmos.http.batch.BatchOperationParser;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;

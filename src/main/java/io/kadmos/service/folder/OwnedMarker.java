@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.folder;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -10,6 +10,7 @@ import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.problem.Problem;
+import io.kadmos.service.KeyValueService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.value.FolderMarker;

@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.folder;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +18,10 @@ import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.CopyService;
 import io.kadmos.service.CopyService.Transfer;
+import io.kadmos.service.EarlierAttempts;
+import io.kadmos.service.KeyValueService;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;

@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.lock;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -26,6 +26,8 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.RepeatedWrites;
+import io.kadmos.service.TerraformStates;
 import io.kadmos.service.api.KeyAudit;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;

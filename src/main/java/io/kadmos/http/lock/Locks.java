@@ -1,4 +1,4 @@
-package io.kadmos.http.kv;
+package io.kadmos.http.lock;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -21,15 +21,14 @@ import io.kadmos.http.common.Parameter;
 import io.kadmos.http.common.Query;
 import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.ResponseBody;
-import io.kadmos.http.watch.LockWaits;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.KeyValueService;
-import io.kadmos.service.LeaseService;
-import io.kadmos.service.LockService;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.lock.LeaseService;
+import io.kadmos.service.lock.LockService;
 import io.kadmos.service.value.Lease;
 import io.kadmos.service.value.TimeToLive;
 
@@ -38,12 +37,14 @@ import io.kadmos.service.value.TimeToLive;
  * and release of a lease. Those two use POST.
  */
 @Component
-record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueService values, BodyReader bodies) {
+public record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueService values,
+        BodyReader bodies) {
 
     private static final int XML_HEAD_BYTES = 1024;
     private static final Pattern WEBDAV_LOCK = Pattern.compile("<([\\w.-]+:)?lockinfo\\s[^>]*[\"']DAV:[\"']");
 
-    void lock(Exchange exchange, Key key) throws IOException {
+    /** Handles LOCK. */
+    public void lock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
         Query query = Query.of(request);
         WriteOptions options = RequestHeaders.writeOptions(request, query.once(Parameter.TTL));
@@ -79,7 +80,7 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
     }
 
     /** Handles {@code POST ?lock}, for clients that cannot send the method LOCK. */
-    void lockByPost(Exchange exchange, Key key) throws IOException {
+    public void lockByPost(Exchange exchange, Key key) throws IOException {
         if (!exchange.query().flag(Parameter.LOCK)) {
             throw Problem.invalid(Kind.BAD_REQUEST, "lock", "false", "true or have no value");
         }
@@ -96,7 +97,7 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
     }
 
     /** Handles {@code POST ?renew=LEASE&ttl=} and {@code POST ?unlock=LEASE}. */
-    void renewOrRelease(Exchange exchange, Key key) throws IOException {
+    public void renewOrRelease(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
         Query query = Query.of(request);
         Optional<String> renew = query.once(Parameter.RENEW);
@@ -116,7 +117,8 @@ record Locks(LockService locks, LeaseService leases, LockWaits waits, KeyValueSe
         }
     }
 
-    void unlock(Exchange exchange, Key key) throws IOException {
+    /** Handles UNLOCK. */
+    public void unlock(Exchange exchange, Key key) throws IOException {
         HttpServletRequest request = exchange.request();
         if (request.getHeader("Lock-Token") != null) {
             throw webDavUnsupported();

@@ -1,4 +1,4 @@
-package io.kadmos.service;
+package io.kadmos.service.lock;
 
 import java.io.IOException;
 import java.util.Map;
