@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads a gateway's response counts from its metrics, excluding requests to the management port. */
-final class Answers {
+public final class Answers {
 
     private static final String METER = "http_server_requests_seconds_count{";
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
@@ -14,7 +14,7 @@ final class Answers {
     private Answers() {}
 
     /** Counts keyed by method, route and status, separated by spaces. */
-    static Map<String, Integer> counted(RunningGateway gateway) {
+    public static Map<String, Integer> counted(RunningGateway gateway) {
         Map<String, Integer> counts = new TreeMap<>();
         gateway.management("/actuator/prometheus").body().lines().filter(line -> line.startsWith(METER))
                 .forEach(line -> {

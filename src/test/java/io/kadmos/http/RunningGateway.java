@@ -34,6 +34,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import io.kadmos.Kadmos;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.http.events.EventFeed;
+import io.kadmos.http.openapi.OpenApiValidator;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.testing.FreePorts;
 
@@ -125,7 +126,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** Blocks the node's event loop until the returned action is run. */
-    Runnable holdUpLoop() {
+    public Runnable holdUpLoop() {
         CountDownLatch released = new CountDownLatch(1);
         context.getBean(EventLoop.class).execute(() -> {
             try {
@@ -143,7 +144,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** Signals that the node is about to stop, which is the first step of a process shutdown. */
-    void refuseTraffic() {
+    public void refuseTraffic() {
         AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
     }
 
@@ -152,7 +153,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** The node's admission control. */
-    Admission admission() {
+    public Admission admission() {
         return context.getBean(Admission.class);
     }
 
@@ -167,7 +168,7 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** Like {@link #raw(byte[], Duration)}, on the given port of the node. */
-    String raw(String port, byte[] request, Duration silence) throws IOException {
+    public String raw(String port, byte[] request, Duration silence) throws IOException {
         return raw(port, request, TIMEOUT, silence);
     }
 
@@ -186,12 +187,12 @@ public final class RunningGateway implements AutoCloseable {
     }
 
     /** Like {@link #raw(byte[], Duration)}, for a request that may get no response. */
-    String rawIncomplete(byte[] request, Duration silence) throws IOException {
+    public String rawIncomplete(byte[] request, Duration silence) throws IOException {
         return raw("local.server.port", request, silence, silence);
     }
 
     /** The paths that this project's controllers are mapped to. */
-    Set<String> mappedPaths() {
+    public Set<String> mappedPaths() {
         return context.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods()
                 .entrySet().stream()
                 .filter(each -> each.getValue().getBeanType().getName().startsWith("io.kadmos"))

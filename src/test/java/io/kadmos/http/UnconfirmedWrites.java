@@ -16,15 +16,15 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.transaction.TransactionOutcome;
 
 /** Makes a node apply a write, but report its outcome as unknown, as if the confirmations had been lost. */
-final class UnconfirmedWrites implements BeanPostProcessor {
+public final class UnconfirmedWrites implements BeanPostProcessor {
 
     private final AtomicBoolean isNextLost = new AtomicBoolean();
 
-    RunningGateway start() {
+    public RunningGateway start() {
         return RunningGateway.startWith(context -> context.getBeanFactory().addBeanPostProcessor(this));
     }
 
-    void loseNextConfirmation() {
+    public void loseNextConfirmation() {
         isNextLost.set(true);
     }
 

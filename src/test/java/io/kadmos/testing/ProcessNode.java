@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.Kadmos;
-import io.kadmos.http.OpenApiValidator;
+import io.kadmos.http.openapi.OpenApiValidator;
 
 /** A node in its own process, started from the packaged jar as users start it. */
 public final class ProcessNode {
