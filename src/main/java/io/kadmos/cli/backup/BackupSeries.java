@@ -64,7 +64,7 @@ record BackupSeries(Path directory, String prefix) {
      */
     void requireNoLoss(Path newest, BackupScan backup, int keep, Terminal terminal) throws IOException {
         if (backup.keys() == 0) {
-            for (Path file : surplus(newest, backup, keep, true, terminal)) {
+            for (Path file : replacedBy(newest, backup, keep, true, terminal)) {
                 new BackupFile(file).requireReplaceableBy(backup);
             }
         }
@@ -84,7 +84,7 @@ record BackupSeries(Path directory, String prefix) {
      *        replace the previous one
      */
     Pruned prune(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
-        List<Path> deleted = new ArrayList<>(surplus(newest, backup, keep, isDurable, terminal));
+        List<Path> deleted = new ArrayList<>(replacedBy(newest, backup, keep, isDurable, terminal));
         try {
             List<Contents> due = new ArrayList<>();
             for (Path file : deleted) {
@@ -104,8 +104,12 @@ record BackupSeries(Path directory, String prefix) {
         }
     }
 
-    /** A backup that is not consistent displaces only others of its kind. Any backup displaces those. */
-    private List<Path> surplus(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
+    /**
+     * The older backups that a new one replaces. A consistent backup leaves {@code keep} files including itself, and
+     * replaces empty ones first. A backup that is not consistent replaces only others of its kind, which any backup
+     * replaces. If the new backup is not durable, the previous, the newest complete and the newest consistent one stay.
+     */
+    private List<Path> replacedBy(Path newest, BackupScan backup, int keep, boolean isDurable, Terminal terminal) {
         List<Path> inconsistent;
         List<Path> older;
         List<Path> empty = new ArrayList<>();

@@ -29,9 +29,13 @@ import io.kadmos.service.limits.MemoryBudget;
 import io.kadmos.service.value.LineReader;
 
 /**
- * Reads batch lines, checks each like a separate request, and schedules its operation. An operation starts when the
- * {@link BatchWindow} allows it and the previous operation on its key has finished. Reading never waits for the client
- * to consume results, so a client may send everything first. Not thread-safe.
+ * Reads batch lines, checks each like a separate request, and schedules its operation. Each line yields a
+ * {@link Reply}, which {@link BatchResponse} writes in order. Reading never waits for the client to consume results, so
+ * a client may send everything first. Not thread-safe.
+ *
+ * <p>An operation starts when three things hold: the batch has started, the previous operation on its key has finished,
+ * and the {@link BatchWindow} has room. Usually {@link #readAllAndStart} starts the batch after its last line, so that
+ * a batch beyond a limit changes nothing. After {@link #startAtOnce}, each line runs as soon as it has been read.
  */
 public final class BatchOperationReader {
 

@@ -15,14 +15,14 @@ import io.kadmos.service.backup.BackupLine.Entry;
  * Collects the small keys of an import into groups (protocol.md R37). For one thread, except for {@link Group}.
  *
  * <p>
- * A group helps only if its keys are new, and all their replicas understand groups. Otherwise it costs each key one
- * more request. While groups create less than half of their keys, most keys are therefore written singly, and only an
- * occasional group tests whether that has changed.
+ * A group helps only if its keys are new. Otherwise it costs each key one more request. While groups create less than
+ * half of their keys, most keys are therefore written singly, and only an occasional group tests whether that has
+ * changed.
  *
  * <p>
  * A window limits the groups in progress, so that they do not time out on a thin link (protocol.md W20). It grows while
  * groups take hardly longer than the fastest one, and is halved when a slow group fails. Below one group, the groups
- * become smaller.
+ * become smaller. The {@code TransferWindow} of state transfers cannot do that, because its pages have a fixed size.
  */
 final class ImportGroups {
 

@@ -15,10 +15,15 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
 /**
- * The memory of uploads and downloads, counted in chunks, so that they cannot starve other requests. A stream waits for
- * its first chunk, because build tools send bursts and rarely retry, and never lacks memory afterwards. Uploads cannot
- * take the last chunks, so stalled uploads block no download. Some more are kept for the first stream of each client,
- * so that one token cannot block the others. Thread-safe.
+ * Limits the uploads and downloads of large values, so that they cannot starve other requests. Thread-safe.
+ *
+ * <p><b>Memory.</b> A transfer holds a {@link Window} of one to three chunks. It waits for its first chunk instead of
+ * failing, because build tools send bursts and rarely retry, and never lacks memory afterwards. All transfers share one
+ * pool. One reserve is only for downloads, so that stalled uploads block none. Another is for the first transfer of
+ * each client, so that one token cannot block the others.
+ *
+ * <p><b>Writes.</b> {@link #writeInTurn} limits how many chunks are on their way to the replicas, and lowers that limit
+ * while small writes are slow.
  */
 public final class ChunkBudget {
 

@@ -10,7 +10,12 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Version;
 
 /**
- * The state of an unfinished COPY or MOVE, which the marker of a folder holds in its content type.
+ * The state of an unfinished COPY or MOVE of a folder.
+ *
+ * <p>The <i>marker</i> of a WebDAV folder is an empty key whose name ends with a slash. A transfer of a folder is not
+ * atomic, so it notes its role and the other folder in the content type of the markers, as in
+ * {@code httpd/unix-directory;from=HASH-move}. A repeated request can then tell its own partial result from a folder
+ * that it must not touch.
  *
  * @param other the hash of the name of the folder at the other end
  * @param since keys of the destination with an older version are those that the transfer replaces; null if unknown

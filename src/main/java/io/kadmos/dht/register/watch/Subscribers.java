@@ -25,6 +25,14 @@ import io.kadmos.dht.register.coordinator.round.GatewayContext;
 /**
  * Delivers key changes to subscribers. Each receives the latest state of every watched key, whichever nodes fail, join
  * or restart in the meantime (protocol.md R22). Idle while there are no subscribers. Event loop only.
+ *
+ * <p><b>Problem.</b> There is no log of all writes to follow. Each replica knows only what it has accepted itself, and
+ * that may never be chosen.
+ *
+ * <p><b>Approach.</b> {@link Feeds} polls all nodes for their accepted records, and {@link UnconfirmedChanges} reports
+ * those that are chosen, which this class passes on at once. Each tick also advances the common {@link Position}: the
+ * timestamp up to which a quorum of every slot has reported everything, and from which a client can therefore resume.
+ * If the feeds have a gap, or a subscriber is behind that position, {@link CatchUps} lists the keys that have changed.
  */
 public final class Subscribers {
 

@@ -8,8 +8,14 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.WriteHistory;
 
 /**
- * The ACCEPTs that a {@link Write} has sent, and what a later record proves about them (protocol.md R12). Event loop
- * only.
+ * Tells whether a {@link Write} may be proposed again without being applied twice (protocol.md R12). Event loop only.
+ *
+ * <p><b>Problem.</b> An ACCEPT without a response may still have been chosen. The next round looks for the write in the
+ * history of the key's record, but a history keeps only the latest writes. A missing write may have been evicted.
+ *
+ * <p><b>Approach.</b> The <i>chain</i> of a key is the sequence of all its writes since its creation. This class
+ * remembers how long the chain was when the ACCEPT was sent, which is the earliest place that the write can have. If
+ * the history still reaches back to that place, a missing write was not applied.
  */
 final class SentAccepts {
 
