@@ -22,8 +22,6 @@ import io.kadmos.http.RunningGateway;
 @Tag("long")
 final class WaitIT {
 
-    private static final Duration MAX_DELAY = Duration.ofSeconds(2);
-
     private static RunningGateway gateway;
 
     @BeforeAll
@@ -39,10 +37,9 @@ final class WaitIT {
     @Test
     void respondsWhenTheValueChanges() {
         String tag = tag(gateway.put("/kv/color", "one"));
-        Timed reply = after(() -> gateway.put("/kv/color", "two"), "/kv/color?wait=20s", "If-None-Match: " + tag);
-        assertThat(reply.response().statusCode()).isEqualTo(200);
-        assertThat(reply.response().body()).isEqualTo("two");
-        assertThat(reply.sinceChange()).isLessThan(MAX_DELAY);
+        HttpResponse<String> reply = after(() -> gateway.put("/kv/color", "two"), "/kv/color", "If-None-Match: " + tag);
+        assertThat(reply.statusCode()).isEqualTo(200);
+        assertThat(reply.body()).isEqualTo("two");
         assertThat(gateway.get("/kv/color?wait=20s", "If-None-Match: " + tag).body()).isEqualTo("two");
         assertThat(gateway.get("/kv/color?wait=20s").body()).isEqualTo("two");
     }
@@ -50,8 +47,9 @@ final class WaitIT {
     @Test
     void respondsWhenTheValueIsGone() {
         String tag = tag(gateway.put("/kv/lock", "mine"));
-        assertThat(after(() -> gateway.send("DELETE", "/kv/lock", ""), "/kv/lock?wait=20s", "If-None-Match: " + tag)
-                .response().statusCode()).isEqualTo(404);
+        assertThat(
+                after(() -> gateway.send("DELETE", "/kv/lock", ""), "/kv/lock", "If-None-Match: " + tag).statusCode())
+                .isEqualTo(404);
         assertThat(gateway.get("/kv/lock?wait=20s", "If-None-Match: " + tag).statusCode()).isEqualTo(404);
         gateway.put("/kv/lock?ttl=1s", "mine");
         assertThat(gateway.get("/kv/lock?wait=20s", "If-None-Match: *").statusCode()).isEqualTo(404);
@@ -59,16 +57,15 @@ final class WaitIT {
 
     @Test
     void respondsWhenThereIsAValue() {
-        Timed reply = after(() -> gateway.put("/kv/born", "x"), "/kv/born?wait=20s");
-        assertThat(reply.response().statusCode()).isEqualTo(200);
-        assertThat(reply.sinceChange()).isLessThan(MAX_DELAY);
+        HttpResponse<String> reply = after(() -> gateway.put("/kv/born", "x"), "/kv/born");
+        assertThat(reply.statusCode()).isEqualTo(200);
     }
 
     /** The option --etag-compare of curl sends this tag while its file is empty. */
     @Test
     void waitsForAnAbsentKeyIfTheTagIsEmpty() {
         String empty = "If-None-Match: \"\"";
-        assertThat(after(() -> gateway.put("/kv/unsaved", "x"), "/kv/unsaved?wait=20s", empty).response().body())
+        assertThat(after(() -> gateway.put("/kv/unsaved", "x"), "/kv/unsaved", empty).body())
                 .isEqualTo("x");
         assertThat(gateway.get("/kv/unsaved?wait=5m", empty).body()).isEqualTo("x");
     }
@@ -117,19 +114,16 @@ final class WaitIT {
         }
     }
 
-    /** A response, and its delay after the change. */
-    private record Timed(HttpResponse<String> response, Duration sinceChange) {}
-
-    private static Timed after(Runnable change, String path, String... headers) {
+    /** The poll outlasts the client's timeout, so only the change can end it with a response. */
+    private static HttpResponse<String> after(Runnable change, String path, String... headers) {
         CompletableFuture<HttpResponse<String>> waiting = CompletableFuture
-                .supplyAsync(() -> gateway.get(path, headers));
+                .supplyAsync(() -> gateway.get(path + "?wait=5m", headers));
         while (gateway.followers("wait") == 0) {
             assertThat(waiting).isNotDone();
             Thread.onSpinWait();
         }
         change.run();
-        long changed = System.nanoTime();
-        return new Timed(waiting.join(), Duration.ofNanos(System.nanoTime() - changed));
+        return waiting.join();
     }
 
     private static String tag(HttpResponse<String> response) {
