@@ -24,8 +24,8 @@ import io.kadmos.cli.common.Terminal;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.testing.FaultyProxy;
 
-/** Tests ranges, sizes of folders and the warnings of a restore against one node. */
-final class CommandOptionsIT {
+/** Tests how delete, list, watch, usage and restore treat a prefix and its bounds, against one node. */
+final class PrefixCommandsIT {
 
     private static final int EVENTS = 10;
 
@@ -105,7 +105,7 @@ final class CommandOptionsIT {
     }
 
     @Test
-    void verifiesABackupWithoutAClusterAndWarnsOfPermanentLocksAndRefusesAnEmptyPrefix(@TempDir Path directory)
+    void aDryRunOfARestoreChecksOnlyTheSelectedKeysAndNeedsNoCluster(@TempDir Path directory)
             throws IOException {
         node.send("LOCK", "/kv/locks/permanent?lease", "a");
         node.send("LOCK", "/kv/locks/timed?ttl=1h", "a");
