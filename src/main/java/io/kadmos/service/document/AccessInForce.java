@@ -110,9 +110,10 @@ public final class AccessInForce {
         int percent = 100 * document.encode().length / AccessDocument.MAX_EDITED_BYTES;
         return percent < WARNING_PERCENT
                 ? List.of()
-                : List.of("the cluster's stored tokens, policies and " + Counts.of(document.revoked().size(), "revocation") + " use "
-                        + percent + "% of their space, and at 100% no token can be added. Revocations are kept"
-                        + " permanently, so let short-lived tokens expire instead (--expires)");
+                : List.of("the cluster's stored tokens, policies and "
+                        + Counts.of(document.revoked().size(), "revocation") + " use "
+                        + percent + "% of their space, and at 100% no token can be added. Only a new cluster starts"
+                        + " without the revocations, so let short-lived tokens expire instead (--expires)");
     }
 
     /** Reports a policies file whose content is not in force. */
