@@ -18,7 +18,7 @@ final class ClientExamples {
             "Publishing the leader's address", "Worker", "Work queue", "Follow", "Following a configuration");
 
     private static final int MAX_LINES = 15;
-    private static final Map<String, Integer> FEWER_LINES = Map.of("Discover", 5);
+    private static final Map<String, Integer> OTHER_MAX_LINES = Map.of("Discover", 5, "Worker", 17);
 
     /** What the JDK's HTTP client does differently on Java 17. */
     private static final String UPLOADS = """
@@ -48,7 +48,7 @@ final class ClientExamples {
         for (ClientLanguage language : ClientLanguage.values()) {
             for (String name : HEADINGS.keySet()) {
                 assertThat(source(language, name).lines())
-                        .hasSizeLessThanOrEqualTo(FEWER_LINES.getOrDefault(name, MAX_LINES));
+                        .hasSizeLessThanOrEqualTo(OTHER_MAX_LINES.getOrDefault(name, MAX_LINES));
                 // A leader rightly gives up if no renewal succeeds in 5 s, as on a busy machine while a node restarts.
                 // A service registers again, and its test waits for the TTL.
                 clients.save(language, name,

@@ -79,16 +79,22 @@ final class ClientsIT extends ClientScenarios {
 
     @ParameterizedTest
     @EnumSource(ClientLanguage.class)
-    void twoWorkersRunEachJobOnceIncludingOneThatWasGivenUp(ClientLanguage language) throws Exception {
+    void twoWorkersRunEachJobOnceAndSetAsideOneThatKeepsFailing(ClientLanguage language) throws Exception {
         List<String> jobs = List.of("0", "1", "2", "3", "4", "5");
         direct.keys("queue/").forEach(direct::delete); // a killed worker may have left a lock
         try (Lock _ = direct.lock("queue/0.job.lock", TIMEOUT)) {
             jobs.forEach(job -> direct.put("queue/" + job + ".job", job));
+            direct.put("queue/1.job.attempts", "4");
+            direct.put("queue/00.job.attempts", "5");
+            direct.put("queue/00.job", "fails");
             start(language, "Worker", Map.of(), "jobs" + language);
             start(language, "Worker", Map.of(), "jobs" + language);
             await().atMost(TIMEOUT)
-                    .until(() -> direct.keys("queue/").toList().equals(List.of("queue/0.job", "queue/0.job.lock")));
+                    .until(() -> direct.keys("queue/").toList()
+                            .equals(List.of("queue/0.job", "queue/0.job.lock", "queue/00.job.failed")));
         }
+        assertThat(direct.get("queue/00.job.failed").orElseThrow().text()).isEqualTo("fails");
+        direct.delete("queue/00.job.failed");
         await().atMost(TIMEOUT).until(() -> direct.keys("queue/").findAny().isEmpty());
         assertThat(lines("jobs" + language)).map(line -> line.replace("running ", ""))
                 .containsExactlyInAnyOrderElementsOf(jobs);
