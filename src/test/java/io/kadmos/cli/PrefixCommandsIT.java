@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.cli.common.Terminal;
 import io.kadmos.http.RunningGateway;
@@ -51,6 +53,24 @@ final class PrefixCommandsIT {
         assertThat(run("delete", "--prefix=logs/", "--after=logs/1", "--before=logs/4", "--yes").succeeded())
                 .contains("Deleted 2 keys");
         assertThat(run("list", "--prefix", "logs/").succeeded()).isEqualTo("logs/1\nlogs/4\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, text/html, <p>app</p>", "200, application/json, {}", "302, text/plain, login",
+            "401, text/plain, login", "404, text/plain, none"})
+    void deletesAPrefixBehindAProxyThatPublishesOnlyTheKeys(int status, String type, String body) throws IOException {
+        node.put("/kv/proxied/1", "x");
+        try (FaultyProxy proxy = new FaultyProxy(node.port("local.server.port"))) {
+            proxy.use(exchange -> {
+                if (exchange.is("GET /auth/")) {
+                    exchange.respond(status, type, body);
+                } else {
+                    exchange.forward();
+                }
+            });
+            assertThat(run("delete", "--prefix=proxied/", "--yes", "--url", proxy.url()).succeeded())
+                    .isEqualTo("Deleted 1 key\n");
+        }
     }
 
     @Test

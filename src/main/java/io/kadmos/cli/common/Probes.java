@@ -28,12 +28,14 @@ public final class Probes {
                         response -> response.status() != 403 && withHeaders(response) != null));
     }
 
-    /** What the node knows about this client; empty behind a proxy that publishes only {@code /kv}. */
+    /** What the node knows about this client; empty if a proxy that publishes only {@code /kv} responds itself. */
     public static Optional<Json> whoami(Nodes nodes) {
-        return nodes.send(new Request("GET", "/auth/whoami").quick(),
-                response -> response.status() == 403 || response.status() == 404
-                        ? Optional.empty()
-                        : Optional.of(response.jsonWith("rules")));
+        return nodes.send(new Request("GET", "/auth/whoami").quick(), response -> {
+            boolean isJson = String.valueOf(response.header("Content-Type")).startsWith("application/json");
+            return Response.isTemporary(response.status()) || (response.status() == 200 && isJson)
+                    ? Optional.of(response.json()).filter(who -> who.has("rules"))
+                    : Optional.empty();
+        });
     }
 
     private static Request withoutValue(String key) {
