@@ -90,11 +90,10 @@ final class ClientsIT extends ClientScenarios {
             start(language, "Worker", Map.of(), "jobs" + language);
             start(language, "Worker", Map.of(), "jobs" + language);
             await().atMost(TIMEOUT)
-                    .until(() -> direct.keys("queue/").toList()
-                            .equals(List.of("queue/0.job", "queue/0.job.lock", "queue/00.job.failed")));
+                    .until(() -> direct.keys("queue/").toList().equals(List.of("queue/0.job", "queue/0.job.lock")));
         }
-        assertThat(direct.get("queue/00.job.failed").orElseThrow().text()).isEqualTo("fails");
-        direct.delete("queue/00.job.failed");
+        assertThat(direct.get("failed/queue/00.job").orElseThrow().text()).isEqualTo("fails");
+        direct.delete("failed/queue/00.job");
         await().atMost(TIMEOUT).until(() -> direct.keys("queue/").findAny().isEmpty());
         assertThat(lines("jobs" + language)).map(line -> line.replace("running ", ""))
                 .containsExactlyInAnyOrderElementsOf(jobs);
