@@ -10,7 +10,7 @@ public final class Timestamps {
 
     private Timestamps() {}
 
-    /** Takes {@code 2027-01-15T09:00:00Z}, and the forms that {@code date} and Git print. The zone is required. */
+    /** Takes {@code 2027-01-15T09:00:00Z}, and the ISO forms of {@code date} and Git. The zone is required. */
     public static Optional<Instant> parse(String text) {
         try {
             return Optional.of(OffsetDateTime.parse(text.replaceFirst(" ", "T").replace(',', '.')

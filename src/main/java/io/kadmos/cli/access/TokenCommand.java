@@ -53,7 +53,8 @@ public final class TokenCommand implements CliAction {
         TokenOptions rules = new TokenOptions();
 
         @Option(names = "--expires", paramLabel = "WHEN",
-                description = "A duration such as 90d, a date such as 2027-06-30, or a time. Default: never.")
+                description = "A duration such as 90d, a time, or a date such as 2027-06-30, which means its start in"
+                        + " UTC. Default: never.")
         @Nullable String expires;
 
         @Mixin

@@ -1,5 +1,7 @@
 package io.kadmos.cli.common;
 
+import static java.util.Map.entry;
+
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +20,10 @@ import io.kadmos.platform.files.WorkingDirectory;
 public final class Arguments {
 
     /** The names that other tools use for the commands. */
-    private static final Map<String, String> SYNONYMS = Map.of("ls", "list", "keys", "list", "rm", "delete", "del",
-            "delete", "set", "put", "cat", "get", "export", "backup", "health", "status", "start", "serve", "server",
-            "serve");
+    private static final Map<String, String> SYNONYMS = Map.ofEntries(entry("ls", "list"), entry("keys", "list"),
+            entry("rm", "delete"), entry("del", "delete"), entry("set", "put"), entry("cat", "get"),
+            entry("export", "backup"), entry("health", "status"), entry("start", "serve"), entry("server", "serve"),
+            entry("run", "serve"));
 
     private Arguments() {}
 
