@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import io.kadmos.testing.Tool;
 
@@ -48,7 +49,10 @@ final class HelmTemplate {
         try {
             List<String> command = new ArrayList<>(List.of(helm().path().toString()));
             command.addAll(arguments);
-            Process helm = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
+            // A call is so short that Go's collector and its threads would waste a quarter of the CPU time.
+            builder.environment().putAll(Map.of("GOGC", "off", "GOMAXPROCS", "1"));
+            Process helm = builder.start();
             try (InputStream out = helm.getInputStream()) {
                 String manifests = new String(out.readAllBytes(), StandardCharsets.UTF_8);
                 if (helm.onExit().join().exitValue() != 0) {
