@@ -33,7 +33,7 @@ import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.dht.storage.IndexedTombstones;
 import io.kadmos.dht.storage.TombstoneEntry;
 import io.kadmos.simulation.mutants.MutantLoader;
-import io.kadmos.testing.JavaCommand;
+import io.kadmos.testing.PreviousRelease;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
 
@@ -62,7 +62,7 @@ final class HiddenTombstonesIT {
     @Test
     void everyMixOfVersionsListsTheLiveKeys(@TempDir Path classes) throws Exception {
         MutantLoader.write("io.kadmos.dht.storage.IndexedTombstones#isRemovable", EarlyRemoval.class, classes);
-        ReleaseUpgradeIT.Release previous = ReleaseUpgradeIT.previousRelease();
+        PreviousRelease previous = PreviousRelease.get();
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, ProcessCluster.LONG_DEADLINE)) {
             for (String name : NAMES) {
                 cluster.addInitialMember(name, ProcessCluster.SECRET).startWithClasses(classes, List.of());
@@ -92,7 +92,7 @@ final class HiddenTombstonesIT {
             for (ProcessNode node : cluster.nodes()) {
                 node.kill();
                 checkListings(cluster);
-                node.startFrom(ProcessNode.jar(), JavaCommand.withoutCache());
+                node.start();
                 node.awaitReady();
             }
             awaitHidden(cluster, "q/previous-", KEYS);

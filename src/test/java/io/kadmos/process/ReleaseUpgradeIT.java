@@ -22,9 +22,9 @@ import io.kadmos.dht.register.transaction.HaltAtCommit;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.simulation.mutants.MutantLoader;
 import io.kadmos.testing.JavaCommand;
+import io.kadmos.testing.PreviousRelease;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
-import io.kadmos.testing.Tool;
 import io.kadmos.testing.load.Phase;
 
 /** Upgrades a cluster from the real jar of the last release and rolls it back, one node at a time and under load. */
@@ -192,10 +192,8 @@ final class ReleaseUpgradeIT {
                 .body(), Objects::nonNull);
     }
 
-    static Release previousRelease() throws Exception {
-        Tool.Result build = Tool.named("bash").run(".ci/previous-release");
-        assertThat(build.status()).as(build.output()).isZero();
-        return new Release(Path.of(build.output().lines().toList().getLast()), JavaCommand.withoutCache());
+    private static Release previousRelease() throws Exception {
+        return new Release(PreviousRelease.get().jar(), PreviousRelease.get().java());
     }
 
     /** Restarts each node with the release. While the second node is down, every quorum has both versions. */
@@ -223,7 +221,7 @@ final class ReleaseUpgradeIT {
         cluster.awaitState(node.name(), "active");
     }
 
-    record Release(Path jar, JavaCommand java) {
+    private record Release(Path jar, JavaCommand java) {
 
         String version() {
             return jar.getFileName().toString().replaceAll("^kadmos-|\\.jar$", "");

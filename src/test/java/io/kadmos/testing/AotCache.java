@@ -15,18 +15,25 @@ import io.kadmos.training.ClientTraining;
  */
 final class AotCache {
 
-    static final AotCache NODE = new AotCache("node", AotCache::trainNode);
-    static final AotCache CLIENT = new AotCache("client",
+    static final AotCache NODE = ofNode(ProcessNode.jar());
+    static final AotCache CLIENT = new AotCache("client", ProcessNode.jar(),
             java -> java.with("-cp", ProcessNode.jar().toString(), ClientTraining.class.getName()).run().succeeded());
 
     private static final int REQUESTS = 50;
 
     private final String name;
+    private final Path jar;
     private final ThrowingConsumer<JavaCommand> training;
 
-    private AotCache(String name, ThrowingConsumer<JavaCommand> training) {
+    private AotCache(String name, Path jar, ThrowingConsumer<JavaCommand> training) {
         this.name = name;
+        this.jar = jar;
         this.training = training;
+    }
+
+    /** The cache of the nodes of a jar. Only one instance may exist for each jar. */
+    static AotCache ofNode(Path jar) {
+        return new AotCache("node-" + jar.getFileName(), jar, java -> trainNode(jar, java));
     }
 
     /** The JVM options that require the cache. Other threads block while the cache is being trained. */
@@ -35,16 +42,17 @@ final class AotCache {
             return List.of(); // a node's training must end with SIGTERM
         }
         Path cache = ProcessNode.jar().resolveSibling(name + "-" + Runtime.version() + ".aot");
-        if (cache.toFile().lastModified() < ProcessNode.jar().toFile().lastModified()) {
+        if (cache.toFile().lastModified() < jar.toFile().lastModified()) {
             training.accept(JavaCommand.withoutCache().with("-XX:AOTCacheOutput=" + cache));
         }
         return List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=on");
     }
 
-    private static void trainNode(JavaCommand java) throws IOException, InterruptedException {
-        ProcessNode node = new ProcessNode(ProcessNode.jar().resolveSibling("training"), FreePorts.draw(), List.of());
+    private static void trainNode(Path jar, JavaCommand java) throws IOException, InterruptedException {
+        ProcessNode node = new ProcessNode(ProcessNode.jar().resolveSibling("training-" + jar.getFileName()),
+                FreePorts.draw(), List.of());
         try {
-            node.startFrom(ProcessNode.jar(), java);
+            node.startFrom(jar, java);
             node.awaitReady();
             for (int i = 0; i < REQUESTS; i++) {
                 node.put("training-" + i, "a value");

@@ -31,10 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.http.watch.EventReader.Message;
-import io.kadmos.testing.JavaCommand;
+import io.kadmos.testing.PreviousRelease;
 import io.kadmos.testing.ProcessCluster;
 import io.kadmos.testing.ProcessNode;
-import io.kadmos.testing.Tool;
 
 /** Tests streams that are cut again and again, before and after the last of three nodes is upgraded. */
 @Tag("long")
@@ -63,13 +62,11 @@ final class CutStreamsIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        Tool.Result jar = Tool.named("bash").run(".ci/previous-release");
-        assertThat(jar.status()).as(jar.output()).isZero();
         cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"), ProcessCluster.LONG_DEADLINE);
         current = List.of(cluster.addInitialMember("alice", ProcessCluster.SECRET),
                 cluster.addInitialMember("bob", ProcessCluster.SECRET));
         released = cluster.addInitialMember("carol", ProcessCluster.SECRET);
-        released.startFrom(Path.of(jar.output().lines().toList().getLast()), JavaCommand.withoutCache());
+        PreviousRelease.get().start(released);
         for (ProcessNode node : current) {
             node.start();
         }
