@@ -114,7 +114,7 @@ final class OutageIT {
         assertThat(status).contains("b does not respond. Start it with its data directory.")
                 .doesNotContain("add a node", "remove-node", "empty data directory");
 
-        cluster.node("a").kill(); // after a restart, it does not list the nodes that are down
+        cluster.node("a").kill(); // after a restart, it must remember the nodes that are down
         cluster.node("a").start();
         cluster.node("a").await("isolated");
         assertThat(unhealthy()).contains("all keys are unavailable", "Start it with its data directory.");
@@ -122,8 +122,8 @@ final class OutageIT {
         restart("b");
         cluster.node("a").awaitReady();
         assertThat(cluster.node("a").get("color").body()).isEqualTo("red");
-        assertThat(unhealthy()).contains("but does not respond to a", "with an empty data directory")
-                .doesNotContain("unavailable", "remove-node");
+        assertThat(unhealthy()).contains("c does not respond", "with an empty data directory", "remove-node c")
+                .doesNotContain("unavailable");
         restart("c");
         awaitHealthy();
     }
