@@ -33,7 +33,7 @@ final class ScalingIT {
 
     @Test
     void nodesComeAndGo() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"))) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol")).withFewSlots()) {
             try {
                 cluster.form();
                 phase("nodes are paused", cluster, _ -> pauseEach(cluster));

@@ -55,7 +55,7 @@ final class TransfersIT {
 
     @Test
     void everyTransferIsAtomicAndAppliedOnceWhileNodesAreKilled(@TempDir Path directory) throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("a", "b", "c", "d", "e"));
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("a", "b", "c", "d", "e")).withFewSlots();
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster.form();
             try (KadmosClient kadmos = connect(cluster, 0)) {

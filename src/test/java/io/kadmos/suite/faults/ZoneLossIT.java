@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -31,18 +32,18 @@ final class ZoneLossIT {
 
     @Test
     void eachZoneOfSixNodesMayFailAndReturn() throws Exception {
-        failAndRestartZones(6, ZONES);
+        failAndRestartZones(6, ZONES, ProcessCluster::withFewSlots);
     }
 
     @Test
     @Tag("extended")
     void aZoneOfNineNodesMayFailAndReturn() throws Exception {
-        failAndRestartZones(9, 1);
+        failAndRestartZones(9, 1, UnaryOperator.identity());
     }
 
-    private void failAndRestartZones(int size, int zonesInTurn) throws Exception {
+    private void failAndRestartZones(int size, int zonesInTurn, UnaryOperator<ProcessCluster> slots) throws Exception {
         List<String> names = IntStream.range(0, size).mapToObj(i -> "kadmos-" + i).toList();
-        try (ProcessCluster cluster = new ProcessCluster(directory, names)) {
+        try (ProcessCluster cluster = slots.apply(new ProcessCluster(directory, names))) {
             for (int i = 0; i < size; i++) {
                 cluster.addInitialMemberIn(names.get(i), "zone-" + i % ZONES).start();
             }
