@@ -11,7 +11,7 @@ import io.kadmos.dht.slot.SlotSettings;
 /**
  * The settings of a node, one record for each of its parts.
  *
- * @param inlineBodyBytes the largest value that stays in its row when large values are on
+ * @param inlineBodyBytes the largest value that stays in its row
  */
 public record NodeSettings(BootstrapPlan bootstrap, KademliaSettings kademlia, MembershipSettings membership,
         ChannelSettings channel, RegisterSettings registers, SlotSettings slots, NodeProfile profile,
