@@ -184,10 +184,12 @@ final class ConfigurationRecipesIT {
         start("mkdir etc-shop run-shop run-kadmos; echo a-token > run-kadmos/token; " + containers.getFirst())
                 .succeed();
         try (Script sidecar = start(containers.getLast()); Script application = start("""
+                exec env --default-signal=HUP bash -eu <<'END' # bash cannot trap a signal that nohup ignores
                 cat etc-shop/app.yaml
                 trap 'echo "reloaded $(cat etc-shop/app.yaml)"' HUP
                 echo $$ > run-shop/pid
                 while true; do sleep 0.1; done
+                END
                 """)) {
             await().atMost(TIMEOUT).until(() -> application.output().contains("reloaded one"));
             node.put("/kv/shop/pod/app.yaml", "two\n");
